@@ -12,16 +12,15 @@ export const BANDWIDTH_QUEUE_MS = 2_000;
 
 export const EXPECTED_BANDWIDTH = 'a rate such as 500B/s, 10kB/s, 2MB/s or 100Mbit/s, or off';
 
-const FACTORS: Readonly<Record<string, number>> = { '': 1, k: 1e3, m: 1e6, g: 1e9 };
+const BANDWIDTH = /^(\d+\.?\d*|\.\d+)\s?(?:([kKmMgG])(i?))?(?:(B|[bB]ytes?|bits?)(?:\/s(?:ec)?)?|([bB])ps)$/;
 
 /** Returns bytes per second, or null. `kb/s` is refused, because people write it for bits and for bytes. */
 export function bandwidthOf(text: string): number | null {
   if (text.toLowerCase() === 'off') return 0;
-  const [, digits, prefix = '', unit] =
-    /^(\d+\.?\d*|\.\d+)([kKmMgG]?)(B|bit)(?:\/s)?$/.exec(withDecimalPoint(text)) ?? [];
-  const bytes = Math.round(
-    (Number(digits) * (FACTORS[prefix.toLowerCase()] ?? 1)) / (unit === 'bit' ? 8 : 1),
-  );
+  const [, digits, prefix = ' ', binary, unit, beforePs] = BANDWIDTH.exec(withDecimalPoint(text)) ?? [];
+  const factor = (binary === 'i' ? 1024 : 1000) ** ' kmg'.indexOf(prefix.toLowerCase());
+  const isBits = beforePs === 'b' || unit?.startsWith('bit') === true;
+  const bytes = Math.round((Number(digits) * factor) / (isBits ? 8 : 1));
   return bytes >= 1 && bytes <= MAX_BYTES_PER_SECOND ? bytes : null;
 }
 

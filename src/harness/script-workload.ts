@@ -16,6 +16,7 @@ import type { CheckResult } from './check.ts';
 import { checkHistoryFile } from './check-file.ts';
 import type { ConnectInThread } from './cluster-under-test.ts';
 import {
+  countedFrom,
   type HistoryVerdict,
   linearizableFinding,
   lostWritesFinding,
@@ -207,7 +208,7 @@ export class ScriptWorkload {
   checkLinearizable(nowMs?: number): Promise<HistoryVerdict> {
     const zeroNs = nowMs === undefined ? 0 : Math.round(this.#load.nowNs() - nowMs * 1e6);
     return this.#paused(async checker =>
-      linearizableFinding(await checker.check(zeroNs), this.#load.evidence()),
+      countedFrom(zeroNs, linearizableFinding(await checker.check(zeroNs), this.#load.evidence())),
     );
   }
 
@@ -217,6 +218,10 @@ export class ScriptWorkload {
       if (unread !== undefined) return unreadFinding(unread);
       return lostWritesFinding(await checker.lostWrites(), this.#load.evidence());
     });
+  }
+
+  acknowledged(): number {
+    return this.#load.counts().ok;
   }
 
   async latency(percent: number, window: (() => Promise<void>) | null): Promise<Percentile> {

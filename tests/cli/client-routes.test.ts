@@ -146,11 +146,11 @@ test('a recording has each operation once', async () => {
     script.replaceAll(`-${process.pid}`, '').match(/^(?!nodes|config|seed|transfer|wait|expect|#).+/gm),
     [
       'put a "$x"',
-      'redis rpush jobs 1',
-      'as client start redis blpop jobs 0',
+      'rpush jobs 1',
+      'as client start blpop jobs 0',
       'as client select 3',
-      'as client redis set b 2',
-      'try redis lpop a',
+      'as client set b 2',
+      'try lpop a',
     ],
   );
 });

@@ -99,7 +99,7 @@ test('a recording is written here; a path that nobody here has chosen is not', a
   assert.match(good('chaos', 'record', 'stop'), ` lines written to ${file}`);
   assert.match(
     readFileSync(file, 'utf8'),
-    /^nodes 5\n(?:config .*\n)+seed 5\n(?:(?:try )?(?:transfer \d|wait .*)\n)*delay 0 1 5ms\n$/,
+    /^nodes 5\n(?:config .*\n)+seed 5\n(?:(?:try )?(?:transfer \d|wait .*)\n)*delay 0 1 5ms\nexpect converged within 10s\n$/,
   );
   assert.is(bad('chaos', 'record', file), `raftkv: ${file} is there already`);
   good('chaos', 'heal');
@@ -113,7 +113,7 @@ test('a recording is written here; a path that nobody here has chosen is not', a
     ) ?? [];
   assert.match(
     readFileSync(elsewhere, 'utf8'),
-    /^nodes 5\n(?:config .*\n)+seed 5\n(?:(?:try )?transfer \d\n)?$/,
+    /^nodes 5\n(?:config .*\n)+seed 5\n(?:(?:try )?transfer \d\n)?expect converged within 10s\n$/,
   );
   rmSync(elsewhere);
   assert.match(readFileSync(file, 'utf8'), /delay/);

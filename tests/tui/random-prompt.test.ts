@@ -161,7 +161,8 @@ for (const seed of SEEDS) {
       ),
     );
     assert.is(verdict, 'PASS', `${failure?.result.text}\n${script}`);
-    assert.equal(replayed.map(essenceOf), replies.map(essenceOf), script);
+    // The script ends with reads of its own.
+    assert.equal(replayed.slice(0, replies.length).map(essenceOf), replies.map(essenceOf), script);
   });
 }
 
@@ -177,14 +178,14 @@ async function recordSession(cluster: Cluster, seed: number) {
   const attached = attachedTo(cluster);
   const session = new PromptSession(seed % 2 === 0 ? attached : cluster);
   const random = new Random(seed);
-  await cluster.execute('record session.chaos');
+  await cluster.execute('record session.chaos', 'script');
   for (let turn = 0; turn < 50; turn++) {
     const followed = ['speed 0', draw(random, STRINGS), 'step event', 'resume all'];
     const lines = random.below(8) === 0 ? followed : [draw(random, pick(random, [STRINGS, NAMED, OTHERS]))];
     for (const line of lines) await session.type(line, 330);
   }
   await sleep(6_000);
-  const stopped = await cluster.execute('record stop');
+  const stopped = await cluster.execute('record stop', 'script');
   await attached.stop();
   assert.ok(stopped.kind === 'done');
   const calls = session.answers.filter(({ line }) => isKeyCommand(actionOf(line)));

@@ -9,11 +9,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { clockTime, latency } from '../../src/base/display/format.ts';
 import { textFor } from '../../src/base/text/printable.ts';
 import { needsRunningTime, withoutTry } from '../../src/cluster/chaos/language/command-table.ts';
+import { print as printAction } from '../../src/cluster/chaos/language/print.ts';
 import { lateReplyTo, replyHeading } from '../../src/cluster/chaos/open-calls.ts';
 import { SESSION_REQUEST } from '../../src/cluster/chaos/owner-requests.ts';
 import { noteText } from '../../src/cluster/chaos/script/outcome-text.ts';
 import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.ts';
-import { commandsIn } from '../../src/cluster/chaos/script/script.ts';
+import { type CommandStatement, commandsIn } from '../../src/cluster/chaos/script/script.ts';
+import { unreachedLines } from '../../src/cluster/chaos/script/skipped-lines.ts';
 import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.ts';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
@@ -177,7 +179,14 @@ async function run(
   void ended.then(() => interruption.abort());
   const isLasting = facts.isAttached && args.script === null;
   let test: string | undefined;
-  let needsRecord = commandsIn(script.statements).some(({ action }) => withoutTry(action).kind === 'export');
+  const commands = commandsIn(script.statements);
+  const exports = commands.filter(({ action }) => withoutTry(action).kind === 'export');
+  let needsRecord = exports.length > 0;
+  let current: CommandStatement | undefined;
+  const show = (line: string, result: CommandResult): void => {
+    const text = `${result.kind === 'done' ? '' : 'failed: '}${result.text || 'OK'}`;
+    print(args.json ? JSON.stringify({ line, ...result }) : `> ${line}\n${text}`);
+  };
   const outcome = runOnCluster(
     handle,
     { path: '', script },
@@ -188,20 +197,26 @@ async function run(
       isLasting,
       onBegin: line => {
         test = script.tests.get(line);
+        if (exports.length > 0) current = commands.find(command => command.line === line);
       },
       execute: async (line, sender) => {
         if (needsRecord) await handle.execute(SESSION_REQUEST, sender);
         needsRecord = false;
-        return test === undefined ? executeWithFiles(handle, sender)(line) : runTest(test);
+        // An export repeats the lines as they were typed.
+        const typed = current !== undefined && printAction(current.action) === line ? current.text : line;
+        return test === undefined ? executeWithFiles(handle, sender)(typed) : runTest(test);
+      },
+      beforeEnd: async ({ failure }, sender) => {
+        if (failure === null || isInterrupted(failure.result)) return;
+        for (const { line, text } of exports)
+          if (line > failure.line) show(text, await executeWithFiles(handle, sender)(text));
       },
       onReply: reply => {
         // Programs read one object for each line.
         if (!args.json) print(`< ${replyHeading(reply)}\n${reply.text}`);
       },
       onStep: ({ command, result }) => {
-        if (isInterrupted(result)) return;
-        const line = test ?? command;
-        print(args.json ? JSON.stringify({ line, ...result }) : `> ${line}\n${result.text || 'OK'}`);
+        if (!isInterrupted(result)) show(test ?? command, result);
       },
     },
   );
@@ -209,10 +224,15 @@ async function run(
   if (typeof end === 'number') return end;
   // A later command may use the fault, or check the history.
   const notes = end.notes.filter(
-    ({ kind }) => !isLasting || (kind !== 'idle-fault' && kind !== 'unchecked-history'),
+    ({ kind }) =>
+      kind !== 'unreached' && (!isLasting || (kind !== 'idle-fault' && kind !== 'unchecked-history')),
   );
-  for (const note of notes) process.stderr.write(textFor(process.stderr, `note: ${noteText(note)}\n`));
+  const unreached = unreachedLines(end.unreached.filter(line => !exports.some(one => one.line === line)));
+  const note = (text: string): boolean => process.stderr.write(textFor(process.stderr, `note: ${text}\n`));
+  for (const one of [...notes, ...unreached]) note(noteText(one));
   if (end.failure === null) return end.ok ? 0 : 1;
+  if (end.failure.result.kind === 'failed' && test === undefined)
+    note(`line ${end.failure.line} has failed. To go on after it, begin the line with \`try\``);
   return end.failure.result.kind === 'invalid' ? 2 : 1;
 }
 

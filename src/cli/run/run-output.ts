@@ -14,6 +14,7 @@ import {
 } from '../../cluster/chaos/script/outcome-text.ts';
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
+import { withNumbers } from '../../cluster/common/events/event-text.ts';
 import { runMetadataOf } from '../../harness/report/collect-metadata.ts';
 import type { JunitCase } from '../../harness/report/junit.ts';
 import type { ReportedStep, ScriptResult } from '../../harness/report/script-page.ts';
@@ -107,10 +108,27 @@ export function runJson({
   };
 }
 
+/** Adds to each command the numbers for which its names have stood. */
+function explained(steps: readonly ScriptStep[]): readonly ScriptStep[] {
+  const numbers = new Map<string, number>();
+  return steps.map(step => {
+    const { action, command, result } = step;
+    const used = [...numbers].filter(([name]) => new RegExp(`\\$\\{?${name}\\b`).test(command));
+    if (action.kind === 'let' && result.kind === 'done' && result.hasFailed !== true) {
+      if (typeof result.data === 'number') numbers.set(action.name, result.data);
+      else numbers.delete(action.name);
+    }
+    return action.kind === 'say'
+      ? step
+      : { ...step, command: withNumbers(command, Object.fromEntries(used)) };
+  });
+}
+
 /** Returns null if the run was not observed for a report. */
 export function reportOf(run: FinishedRun): ScriptResult | null {
-  const { file, outcome, observed, steps, seed, simulated, notes, command } = run;
+  const { file, outcome, observed, seed, simulated, notes, command } = run;
   if (observed === null) return null;
+  const steps = explained(run.steps);
   const { ok, verdict, elapsedMs, expectations } = outcome;
   const { config } = file;
   const failed = outcome.failure?.result;

@@ -143,15 +143,20 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
   const steps: ScriptStep[] = [];
   const lateReplies: ScriptReply[] = [];
   const trace = settings.trace === undefined ? null : new ScriptTrace(settings.trace, file.script);
-  const startedMs = monotonicMs();
-  const observer =
-    keeps === 'report'
-      ? new Observer(controlsOf(cluster), () => monotonicMs() - startedMs, { intervalMs: POLL_INTERVAL_MS })
-      : null;
+  let startedMs = 0;
+  let observer = null as Observer | null;
   let observed: ScriptRun['observed'] = null;
   const outcome = await runOnCluster(cluster, file, {
     seed,
     signal,
+    onStart: () => {
+      startedMs = monotonicMs();
+      trace?.begin();
+      if (keeps !== 'report') return;
+      observer = new Observer(controlsOf(cluster), () => monotonicMs() - startedMs, {
+        intervalMs: POLL_INTERVAL_MS,
+      });
+    },
     sleep: ms => pause(ms, signal),
     onFault: settings.onFault,
     beforeVerdict: settings.beforeVerdict,

@@ -18,7 +18,7 @@ const CLUSTER = -1;
 export class ScriptTrace {
   readonly #file: TraceFile;
   readonly #isLesson: boolean;
-  readonly #startedNs = process.hrtime.bigint();
+  #startedNs = 0n;
   #conclusion = '';
   readonly listeners: Pick<ScriptContext, 'onCaption' | 'onConclusion'> = {
     onCaption: text => this.#caption(text),
@@ -32,6 +32,11 @@ export class ScriptTrace {
     this.#file = new TraceFile(path);
     const { head } = commentsOf(script.source);
     this.#caption(head, { isIntroduction: true });
+  }
+
+  /** Call this at the moment from which the steps and the proof count. */
+  begin(): void {
+    this.#startedNs = process.hrtime.bigint();
   }
 
   end({ ok, expectations, failure }: ScriptReport): void {

@@ -132,8 +132,8 @@ function refusalOf(action: PlainAction): string | null {
     return 'a series checks every read, so it takes no stale reads';
   if (action.kind === 'expect' && action.condition.kind === 'not-linearizable')
     return 'a series expects a linearizable history';
-  if ('condition' in action && action.condition.kind === 'latency')
-    return 'a series measures the latency itself, and shows it in its table';
+  if ('condition' in action && ['latency', 'throughput'].includes(action.condition.kind))
+    return `a series measures the ${action.condition.kind} itself, and shows it in its table`;
   if (action.kind === 'speed' || action.kind === 'step')
     return 'a series measures time, so it cannot change its speed';
   return action.kind === 'record' || action.kind === 'record-stop' ? 'a series records no script' : null;

@@ -25,6 +25,7 @@ import {
   withoutTry,
 } from './language/command-table.ts';
 import { callOutcomeOf } from './language/commands/calls.ts';
+import { kvArguments } from './language/commands/kv.ts';
 import { ExpectationFailure } from './language/commands/session.ts';
 import { membersOf } from './language/commands/shape-links.ts';
 import { isScript, type OwnerId } from './language/execution/client-owners.ts';
@@ -50,19 +51,23 @@ import {
   DRAFT_REQUEST,
   END_REQUEST,
   LIFT_REQUEST,
+  processClockMs,
   RECORD_REQUEST,
+  type ScriptStart,
   SESSION_REQUEST,
   splitOwner,
+  startOfBeginRequest,
 } from './owner-requests.ts';
-import { finishRecording } from './script/finish-recording.ts';
+import { checkedRecording, endedDraft } from './script/finish-recording.ts';
 import { recordingOf } from './script/recorded-script.ts';
 import { type CommandRecord, OWN_SESSION, Recorder, recordingText } from './script/recorder.ts';
+import { redisWordsOf } from './script/typed-text.ts';
 
 export type { InterpreterOptions } from './language/execution/execution-context.ts';
 
 export interface Interpreter {
   /** The lab adds the Redis commands of its console to the record of its session. */
-  readonly recorder: Pick<Recorder, 'openSession' | 'session' | 'begin'>;
+  readonly recorder: Pick<Recorder, 'openSession' | 'session' | 'begin' | 'claim' | 'otherWrites'>;
   /** Runs one line. Never rejects: syntax errors and errors of the cluster are returned as results. */
   execute(line: string, sender?: Sender): Promise<CommandResult>;
   /** Stops everything that runs in the background, such as a workload. */
@@ -97,14 +102,22 @@ const recorderTools = (recorder: Recorder, tryDraft: TryDraft | undefined): Sess
     return recorder.path;
   },
   start: (path, context) => recorder.start(path, context),
-  stop(context, caller) {
-    const stopped = recorder.stop();
-    return stopped && finishRecording(stopped.path, stopped.draft, context, caller, tryDraft);
+  async stop(context, caller) {
+    const { path } = recorder;
+    const draftOf = () => recorder.soFar()?.draft ?? null;
+    const draft = await endedDraft(draftOf, context, caller).finally(() => recorder.stop());
+    return path === null || draft === null ? null : checkedRecording(path, draft, context, tryDraft);
   },
-  export(path, context, caller) {
-    const draft = caller.session === null ? null : recorder.session(caller.session);
-    return draft && finishRecording(path, draft, context, caller, tryDraft);
+  async export(path, context, caller) {
+    const { session } = caller;
+    const draft = await endedDraft(
+      () => (session === null ? null : recorder.session(session)),
+      context,
+      caller,
+    );
+    return draft && checkedRecording(path, draft, context, tryDraft);
   },
+  otherWrites: keys => recorder.otherWrites(keys),
 });
 
 /** A caller that collects what its line reports. */
@@ -196,11 +209,13 @@ class LineInterpreter implements Interpreter {
       }
       if (line.startsWith(RECORD_REQUEST)) {
         const action = parse(line.slice(RECORD_REQUEST.length));
-        if (action !== null) this.recorder.begin(action)?.ended(DONE);
+        if (action !== null) this.#recordSent(action);
         return { kind: 'done', text: '', data: this.recorder.path !== null };
       }
       const caller = this.#callerOf(origin, line, remote?.sender.isClientOld);
       caller.ends.push(...ends);
+      const start = startOfBeginRequest(line);
+      if (start !== null) return beginScript(start, caller);
       const call = callOfReplyRequest(line);
       return await (call === null ? this.#execute(line, caller) : replyOf(call, caller));
     } catch (error) {
@@ -208,6 +223,24 @@ class LineInterpreter implements Interpreter {
         return { kind: 'invalid', text: `Invalid operation: ${error.message}`, reason: error.message };
       return failureOf(error);
     }
+  }
+
+  /** Records a line whose command `raftkv client` has sent to a node. */
+  #recordSent(action: Action): void {
+    const args = redisWordsOf(withoutTry(action));
+    const record = this.recorder.begin(action);
+    if (args !== null) this.recorder.claim(args);
+    // A blocking pop may come before the push that has served it, so the script must not wait for its reply.
+    if (args !== null && !opensCall(action)) {
+      record?.called({
+        args,
+        node: null,
+        isPlain: true,
+        mayBeStale: false,
+        outcome: { ok: true, reply: null },
+      });
+    }
+    record?.ended(DONE);
   }
 
   close(): Promise<void> {
@@ -228,13 +261,20 @@ class LineInterpreter implements Interpreter {
       context: isScript(origin.owner) ? this.#contextOfScript(clients) : this.#context,
       ends: [clients.end],
       notes: [],
-      typedLine: origin.source === 'tui' ? line.slice(0, TYPED_LINE_LENGTH) : undefined,
+      typedLine:
+        origin.source !== 'script' || clients.tracksFates ? line.slice(0, TYPED_LINE_LENGTH) : undefined,
       report: null,
       record: null,
       call: null,
       fate: undefined,
       note: text => caller.notes.push(text),
-      onSend: call => caller.report?.send(call) ?? null,
+      onSend: call => {
+        // A session at another host does not have this line.
+        const args = kvArguments(call.action);
+        this.#context.control.clients.countWrite?.(args);
+        if (caller.record !== null) this.recorder.claim(args);
+        return caller.report?.send(call) ?? null;
+      },
       onCall: (call, fate) => {
         caller.record?.called(call);
         caller.call = call;
@@ -271,7 +311,10 @@ class LineInterpreter implements Interpreter {
     const isOwnUi = source === 'tui' && owner.kind === 'local';
     const meant = isOwnUi && !caller.isScript ? withAllClocks(action) : action;
     if (source === 'tui' && caller.session !== null) this.recorder.openSession(caller.session);
-    caller.record = this.recorder.begin(meant);
+    caller.record = this.recorder.begin(
+      meant,
+      meant !== action || (isData && line.includes('$')) ? undefined : line,
+    );
     const isOverGateway = owner.kind !== 'local';
     const report = new LineReport(control, action, isOverGateway ? 'gateway' : source, caller.context);
     caller.report = report;
@@ -329,6 +372,14 @@ class LineInterpreter implements Interpreter {
       ? unlessTimeStandsStill(work, remedyForStoppedTime(action), this.#context, caller.clients)
       : work;
   }
+}
+
+function beginScript({ sentAtMs, tracksFates }: ScriptStart, caller: LineCaller): CommandResult {
+  const { clients, context, origin } = caller;
+  const underWayMs = origin.owner.kind === 'local' ? processClockMs() - sentAtMs : 0;
+  clients.tracksFates ||= tracksFates;
+  if (caller.isScript) context.startedAtMs = context.now() - underWayMs;
+  return DONE;
 }
 
 /** The nodes of an external program start without a leader. A line of a script that needs one runs again after their first election. */

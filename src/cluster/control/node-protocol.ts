@@ -82,6 +82,8 @@ export interface NodeSpec {
   readonly reportIntervalMs: number;
   readonly clientFaults: readonly SharedClientFault[];
   readonly recordsCalls: boolean;
+  /** `WriteCounts` of the process. */
+  readonly writeCounts?: SharedArrayBuffer;
 }
 
 export interface ClockFault {

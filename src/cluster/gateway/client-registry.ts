@@ -7,6 +7,7 @@
 import type { ClientPattern } from '../../contract/calls/client-fault.ts';
 import type { ConnectedClient } from '../control/clients/client-api.ts';
 import type { NodeClients, SharedClientFault } from '../control/clients/node-clients.ts';
+import { WriteCounts } from '../control/clients/write-counts.ts';
 import type { ClientState } from './client-state.ts';
 import { selectorOf } from './faults/client-faults.ts';
 import type { GatewayServices } from './gateway-command.ts';
@@ -90,6 +91,10 @@ export class ClientRegistry implements NodeClients {
       for (const { state } of this.#connections.values()) calls.connection('opened', state);
     }
     calls.isOn = isOn;
+  }
+
+  countWritesIn(shared: SharedArrayBuffer | undefined): void {
+    this.#services.calls.writes = shared === undefined ? null : new WriteCounts(shared);
   }
 
   markCalls(mark: number): void {

@@ -9,7 +9,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '../../base/addresses/listen-addresses.ts';
 import type { GatewayCounters } from '../../contract/status/status.ts';
 import type { Engine } from '../../store/engine/engine.ts';
-import type { NodeClients } from '../control/clients/node-clients.ts';
 import { Batches } from './batching/batches.ts';
 import { fenceWrites } from './batching/fence.ts';
 import { submitRecord } from './batching/submit-record.ts';
@@ -54,7 +53,7 @@ const DEPARTURE_MS = 250;
 
 export class Gateway {
   /** The connected clients and the faults that affect them. */
-  readonly clients: NodeClients;
+  readonly clients: ClientRegistry;
   readonly #settings: Settings;
   readonly #listener: Listener;
   readonly #connections = new Map<number, Connection>();

@@ -54,6 +54,7 @@ export const openGateway: OpenNodeGateway = async context => {
   // This must happen before the first client can connect.
   gateway.clients.setClientFaults(spec.clientFaults);
   gateway.clients.recordCalls(spec.recordsCalls);
+  gateway.clients.countWritesIn(spec.writeCounts);
   // With port 0 in the config, a revived node prefers its earlier port, but another process may have taken that port.
   if (spec.hasGateway) await gateway.listen(spec.config.portStart === 0);
   const local = new LocalClients(spec.node, gateway);

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { noteBug } from '../../base/text/bug-log.ts';
 import type { ClientFault, ClientFaultRequest, ClientPattern } from '../../contract/calls/client-fault.ts';
 import type { RecordedEvent } from '../../contract/calls/recorded-call.ts';
 import { ControlError } from '../common/rpc/control-error.ts';
@@ -76,6 +77,26 @@ export class HostClients implements ClientsControl {
       record.map(event => ({ ...event, connection: event.connection + host * NUMBERS_A_HOST })),
     );
     return events.sort((one, other) => one.atMs - other.atMs);
+  }
+
+  watchWrites(isOn: boolean): void {
+    this.#local.watchWrites(isOn);
+    // A host that misses this request says so in its reply to `writesOf`.
+    this.#elsewhere('clients-watch-writes', this.#group.self, isOn).catch(noteBug);
+  }
+
+  async writesOf(keys: readonly string[]): Promise<readonly number[] | null> {
+    const others = await this.#elsewhere<readonly number[] | null>('clients-writes', keys).catch(error => {
+      noteBug(error);
+      return [null];
+    });
+    const all = [await this.#local.writesOf(keys), ...others];
+    if (all.includes(null)) return null;
+    return keys.map((_, at) => all.reduce((sum, counts) => sum + (counts?.[at] ?? 0), 0));
+  }
+
+  countWrite(words: readonly string[]): void {
+    this.#local.countWrite(words);
   }
 
   async #callsOf(host: string): Promise<readonly RecordedEvent[]> {

@@ -127,7 +127,10 @@ export function exposeCluster(
         cluster().setWatched(intervalMs !== null);
         cluster().feed.watch(intervalMs);
       },
-      perform: action => control().perform<ActionKind>(action),
+      perform(action) {
+        if (action.kind === 'kv') control().clients.countWrite?.(action.args);
+        return control().perform<ActionKind>(action);
+      },
       clients(method, args) {
         const { clients } = control();
         return Reflect.apply(clients[method], clients, args);

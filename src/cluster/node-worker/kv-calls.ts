@@ -39,7 +39,7 @@ export class KvCalls {
   }
 
   /** Always resolves, because the node reports an outcome for every batch before its timeout. */
-  async run(words: readonly string[], isWhole = false): Promise<KvResult> {
+  async run(words: readonly string[], isWhole = false, isStale = false): Promise<KvResult> {
     const startedAtMs = performance.now();
     const [name = '', ...args] = words;
     const command = commandNamed(name);
@@ -55,7 +55,7 @@ export class KvCalls {
     const outcome = await new Promise<Outcome>(settle => {
       this.#waiting.set(id, settle);
       if (command.access === 'read') {
-        this.#engine.read(id, [words], 'linearizable');
+        this.#engine.read(id, [words], isStale ? 'stale' : 'linearizable');
         return;
       }
       const batch = new BatchBuilder(this.#limits);

@@ -67,9 +67,9 @@ export function nodeApi(
       loop.wake();
     },
     debug: ({ variable }) => (variable === 'direct' ? (sockets?.linked ?? []) : debug(driver, variable)),
-    kv: ({ args, isWhole }) => {
+    kv: ({ args, isWhole, isStale }) => {
       const before = driver.newestRequests;
-      const result = node.clients.kv.run(args, isWhole);
+      const result = node.clients.kv.run(args, isWhole, isStale);
       operatorRequest = requestBetween(before, driver.newestRequests);
       return result;
     },

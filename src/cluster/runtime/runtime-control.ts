@@ -104,6 +104,7 @@ export class RuntimeControl extends SupervisedControl {
     if (variable === 'next-lesson') return this.#narrator().elections.begin('lesson');
     if (variable === 'election') return this.#narrator().elections.read();
     if (variable === 'fates') return this.#runtime.fates.list();
+    if (variable === 'fresh-fates') return this.#runtime.fates.listFresh();
     if (variable === 'roll-call') return beginRollCall(this.#runtime, node);
     const [, other] = MESSAGES_VARIABLE.exec(variable) ?? [];
     if (other !== undefined) return this.#messages(node, Number(other));
@@ -116,7 +117,8 @@ export class RuntimeControl extends SupervisedControl {
     const node = action.node ?? this.defaultNode();
     const process = supervisor.running(node);
     const run = (): Promise<KvResult> => this.#kvIn(process, node, action);
-    return narrator === null ? run() : narrator.command(node, action.args, run, result => result);
+    if (narrator === null || action.isStale === true) return run();
+    return narrator.command(node, action.args, run, result => result);
   }
 
   async #kvIn(process: RunningNode, node: number, action: ClusterAction<'kv'>): Promise<KvResult> {

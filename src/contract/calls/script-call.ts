@@ -23,6 +23,10 @@ export interface ScriptCalls {
   readonly calls: readonly ScriptCall[];
   /** Whether the store had no keys before the first call. */
   readonly startsEmpty: boolean;
+  /** The time that a proof calls 0. Default: 0. */
+  readonly zeroNs?: number;
+  /** The keys that other clients have written too. Their calls prove nothing. */
+  readonly sharedKeys?: readonly string[];
   /** The calls that no longer fitted into the record. */
   readonly dropped: { readonly sinceNs: number; readonly count: number } | null;
   /** Makes a linearizable read that no client fault can hit. */

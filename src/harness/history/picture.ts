@@ -5,8 +5,7 @@
  * @module
  */
 
-import { printableLine } from '../../base/text/printable.ts';
-import { beginningOf, shorten } from '../../base/text/shorten.ts';
+import { shortenApart } from '../../base/text/shorten-apart.ts';
 import { clientText, type Operation, stepOf } from './history.ts';
 
 export interface PictureOptions {
@@ -18,20 +17,27 @@ export interface PictureOptions {
 
 const MAX_VALUE = 24;
 
-/** Control characters for text direction are escaped, because they would reorder the text next to them. */
-const short = (value: unknown): string => {
-  const text = printableLine(JSON.stringify(value));
-  return shorten(text, MAX_VALUE, MAX_VALUE - 1);
-};
+/** A longer label gets a row of its own above its bar. */
+const MAX_LABEL = 48;
 
-/** Formats an operation, such as `put "a"`, `get → "b"` or `cas ["a","b"] → false`. */
-export function operationText(operation: Operation): string {
-  const { value, output, ok } = operation;
-  const op = stepOf(operation);
-  const argument = value === undefined ? '' : ` ${short(value)}`;
-  if (ok === 'unknown') return `${op}${argument} → ?`;
-  if (ok === false) return `${op}${argument} ✗`;
-  return `${op}${argument}${output === undefined ? '' : ` → ${short(output)}`}`;
+/** Returns a function that shortens the values of these operations, and keeps the parts in which they differ. */
+export const valueTexts = (operations: readonly Operation[], max = MAX_VALUE): ((value: unknown) => string) =>
+  shortenApart(
+    operations.flatMap(({ value, output }) => [value, output].filter(one => one !== undefined)),
+    max,
+  );
+
+/** Returns a function that formats one of these operations, such as `put "a"`, `get → "b"` or `cas ["a","b"] → false`. */
+export function operationTexts(operations: readonly Operation[]): (operation: Operation) => string {
+  const short = valueTexts(operations);
+  return operation => {
+    const { value, output, ok } = operation;
+    const op = stepOf(operation);
+    const argument = value === undefined ? '' : ` ${short(value)}`;
+    if (ok === 'unknown') return `${op}${argument} → ?`;
+    if (ok === false) return `${op}${argument} ✗`;
+    return `${op}${argument}${output === undefined ? '' : ` → ${short(output)}`}`;
+  };
 }
 
 interface Interval {
@@ -68,12 +74,14 @@ export function drawOperations(
 ): string {
   const { width = 100, maxRows = 40 } = options;
   const shown = operations.slice(Math.max(0, operations.length - maxRows));
+  const operationText = operationTexts(shown);
   const labels = shown.map(operation => `${clientText(operation)}  ${operationText(operation)}`);
-  const labelWidth = Math.min(48, Math.max(0, ...labels.map(label => label.length)));
+  const labelWidth = Math.min(MAX_LABEL, Math.max(0, ...labels.map(label => label.length)));
   const columns = Math.max(10, width - labelWidth - 2);
   const { intervals, events } = intervalsOf(shown);
   const rows = shown.map((_operation, index) => {
-    const label = beginningOf(labels[index] ?? '', labelWidth).padEnd(labelWidth);
+    const own = labels[index] ?? '';
+    const label = own.length > labelWidth ? `${own}\n${' '.repeat(labelWidth)}` : own.padEnd(labelWidth);
     return `${label}  ${bar(intervals[index] ?? { from: 0, to: 0 }, columns, events)}`;
   });
   const left = operations.length - shown.length;

@@ -18,6 +18,6 @@ export const withFirstNumbers = (
 
 /** Replaces each time of a call or a reply. Quoted values stay as they are. */
 export const withProofTimes = (text: string, timeText: (ms: number) => string): string =>
-  text.replace(/"(?:[^"\\\n]|\\.)*"|(?<= at )(\d+\.\d{3}) ms/g, (found, ms?: string) =>
+  text.replace(/"(?:[^"\\\n]|\\.)*"|(?<= at )(-?\d+\.\d{3}) ms/g, (found, ms?: string) =>
     ms === undefined ? found : timeText(Number(ms)),
   );

@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { beginningOf, endingOf } from '../../base/text/shorten.ts';
 import { clientText, isProbeCall, type Operation, stepOf } from '../history/history.ts';
-import { operationText } from '../history/picture.ts';
+import { operationTexts, valueTexts } from '../history/picture.ts';
 import { wrongSumIn } from './bank.ts';
 import { compileKey } from './compile.ts';
 import { shrinkingOf } from './growth/growth-of.ts';
@@ -43,35 +42,30 @@ export function explain(
 const MAX_LISTED = 60;
 const MAX_TEXT = 120;
 
-/** Shortens long values to their beginning and end. */
-function short(value: unknown): string {
-  const text = JSON.stringify(value);
-  if (text.length <= MAX_TEXT) return text;
-  return `${beginningOf(text, MAX_TEXT / 2)}… (${text.length} characters) …${endingOf(text, MAX_TEXT / 2)}`;
-}
-
-/** Formats a time relative to the first operation. Handwritten histories count in single nanoseconds. */
-const since = (ns: number, zeroNs: number): string =>
-  Math.abs(ns - zeroNs) < 1000 ? `${ns - zeroNs} ns` : `${((ns - zeroNs) / 1e6).toFixed(3)} ms`;
+/** Formats a time relative to `zeroNs`. Handwritten histories name no nodes, and count in single nanoseconds. */
+const timeText = ({ node }: Operation, ns: number): string =>
+  node === undefined && Math.abs(ns) < 1000 ? `${ns} ns` : `${(ns / 1e6).toFixed(3)} ms`;
 
 /** The harness names the nodes, and its clock starts with the run. So its proofs line up with its faults. */
 const zeroOf = ([first]: readonly Operation[]): number =>
   first?.node === undefined ? (first?.callNs ?? 0) : 0;
 
-function sentence(operation: Operation, zeroNs: number): string {
+function sentence(operation: Operation, zeroNs: number, short = valueTexts([operation], MAX_TEXT)): string {
   const { op, ok, node, callNs, returnNs } = operation;
   const value = operation.value === undefined ? '' : ` ${short(operation.value)}`;
   const who = `${clientText(operation)}${node === undefined ? '' : ` at node ${node}`}`;
-  const what = `${stepOf(operation)}${value} at ${since(callNs, zeroNs)}`;
+  const what = `${stepOf(operation)}${value} at ${timeText(operation, callNs - zeroNs)}`;
   if (ok === 'unknown' || returnNs === null) return `${who} called ${what} and the outcome is unknown`;
   if (isProbeCall(op) && returnNs === callNs) return `${who} got ${what}`;
   const output =
     operation.output === undefined ? ', which ended' : ` and was told ${short(operation.output)}`;
-  return `${who} called ${what}${ok ? output : ' and was refused'} at ${since(returnNs, zeroNs)}`;
+  return `${who} called ${what}${ok ? output : ' and was refused'} at ${timeText(operation, returnNs - zeroNs)}`;
 }
 
-export const proofLines = (operations: readonly Operation[], zeroNs = zeroOf(operations)): string[] =>
-  operations.map(operation => `  ${sentence(operation, zeroNs)}`);
+export function proofLines(operations: readonly Operation[], zeroNs = zeroOf(operations)): string[] {
+  const short = valueTexts(operations, MAX_TEXT);
+  return operations.map(operation => `  ${sentence(operation, zeroNs, short)}`);
+}
 
 function reasonOf(operations: readonly Operation[], isTimeUp: () => boolean, zeroNs: number): string {
   const [only] = operations;
@@ -81,10 +75,14 @@ function reasonOf(operations: readonly Operation[], isTimeUp: () => boolean, zer
   const head = `No order of these ${operations.length} operations explains their replies`;
   if (reason === 'none') return `${head}, regardless of their times.`;
   const kept = `${head} and respects their real-time order.`;
-  return reason === 'unknown' ? kept : `${kept} ${contradictionText(reason)}`;
+  return reason === 'unknown' ? kept : `${kept} ${contradictionText(reason, operations)}`;
 }
 
-export function contradictionText({ later, ended }: Contradiction): string {
+export function contradictionText(
+  { later, ended }: Contradiction,
+  proof = [later, ended] as readonly Operation[],
+): string {
+  const operationText = operationTexts(proof);
   return `The replies would fit if ${operationText(later)} of ${clientText(later)} came before ${operationText(ended)} of ${clientText(ended)}, but the call of ${clientText(ended)} had ended before the call of ${clientText(later)} began.`;
 }
 

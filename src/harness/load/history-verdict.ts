@@ -73,6 +73,18 @@ export function checkedFinding(result: CheckResult): HistoryVerdict {
   }
 }
 
+/** Gives the calls of a proof the clock that its text has. */
+export function countedFrom(zeroNs: number, verdict: HistoryVerdict): HistoryVerdict {
+  const { proof } = verdict;
+  if (proof === undefined) return verdict;
+  const operations = proof.operations.map(call => ({
+    ...call,
+    callNs: call.callNs - zeroNs,
+    returnNs: call.returnNs === null ? null : call.returnNs - zeroNs,
+  }));
+  return { ...verdict, proof: { ...proof, operations } };
+}
+
 export const unreadFinding = (key: string): HistoryVerdict => ({
   holds: false,
   seen: `key ${key} cannot be read`,

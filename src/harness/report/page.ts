@@ -11,7 +11,7 @@ import { endingsText } from '../conversations/endings.ts';
 import { isConversation } from '../conversations/history-lines.ts';
 import { namedProofs, verdictCells } from '../guarantees/verdict-text.ts';
 import { CLIENT_STEP, clientText, READS } from '../history/history.ts';
-import { intervalsOf, operationText } from '../history/picture.ts';
+import { intervalsOf, operationTexts } from '../history/picture.ts';
 import { withFirstNumbers } from '../history/proof-text.ts';
 import { lengthOf } from '../load/gaps.ts';
 import { formsText } from '../met-forms.ts';
@@ -50,6 +50,7 @@ export function violationHtml(violation: Violation): string {
     return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><pre>${wordsHtml(explanation)}</pre></article>`;
   const [summary = ''] = explanation.split('\n', 1);
   const shown = operations.slice(-MAX_ROWS);
+  const operationText = operationTexts(shown);
   const rows = shown.map(operation => {
     const { client, clientName, node, callNs, returnNs } = operation;
     const ms = (ns: number | null): string => (ns === null ? 'unknown' : (ns / 1e6).toFixed(3));
@@ -61,6 +62,7 @@ export function violationHtml(violation: Violation): string {
 /** Draws a label and a track for each operation. On a narrow page, the label is above the track. */
 function picture(operations: Violation['operations']): string {
   const { intervals, events } = intervalsOf(operations);
+  const operationText = operationTexts(operations);
   const column = (rank: number): number => (100 * rank) / Math.max(1, events - 1);
   const rows = operations.map((operation, index) => {
     const { from, to } = intervals[index] ?? { from: 0, to: 0 };

@@ -91,7 +91,7 @@ function leadOf(result: ScriptResult): string {
   if (result.ok) return purposeOf(result.text) || `All ${result.expectations} expectations held.`;
   if (failure === undefined) return result.notes[0] ?? '';
   const [answer = ''] = answerOf(failure, result).split('\n', 1);
-  const seen = shorten(answer, MAX_SEEN);
+  const seen = result.proof === undefined ? shorten(answer, MAX_SEEN) : answer;
   return `Line ${failure.line}, «${failure.command}»: ${seen}`;
 }
 
@@ -184,12 +184,15 @@ export interface ScriptLink {
   readonly href: string;
 }
 
+const MARKS = { PASS: '✓', FAIL: '✗', UNDECIDED: 'UNDECIDED' } as const;
+
 export function scriptsPage(links: readonly ScriptLink[]): string {
   const passed = links.filter(({ result }) => result.ok).length;
+  const undecided = links.filter(({ result }) => result.verdict === 'UNDECIDED').length;
   const rows = links.map(({ result, href }) => {
-    const { script, ok, expectations, steps, elapsedMs, text } = result;
+    const { script, ok, verdict, expectations, steps, elapsedMs, text } = result;
     const says = ok ? purposeOf(text) : leadOf(result);
-    return `<tr${ok ? '' : ' class="failed"'}><td>${ok ? '✓' : '✗'}</td><td><a href="${escapeHtml(href.split('/').map(encodeURIComponent).join('/'))}">${escapeHtml(script)}</a></td><td class="number">${expectations}</td><td class="number">${steps.length}</td><td class="number">${(elapsedMs / 1000).toFixed(1)}</td><td>${ok ? sentenceHtml(says) : wordsHtml(says)}</td></tr>`;
+    return `<tr${verdict === 'FAIL' ? ' class="failed"' : ''}><td>${MARKS[verdict]}</td><td><a href="${escapeHtml(href.split('/').map(encodeURIComponent).join('/'))}">${escapeHtml(script)}</a></td><td class="number">${expectations}</td><td class="number">${steps.length}</td><td class="number">${(elapsedMs / 1000).toFixed(1)}</td><td>${ok ? sentenceHtml(says) : wordsHtml(says)}</td></tr>`;
   });
   const head = ['', 'script', 'held', 'steps', 's', 'what it shows'].map(
     name => `<th scope="col">${name}</th>`,
@@ -201,8 +204,9 @@ export function scriptsPage(links: readonly ScriptLink[]): string {
   return framed({
     title: plainCount(links.length, 'script'),
     ok: passed === links.length,
-    lead: `${passed} of ${plainCount(links.length, 'script')} passed.`,
-    facts: 'each against a fresh cluster in memory',
+    ...(undecided > 0 && passed + undecided === links.length && { verdict: 'UNDECIDED' }),
+    lead: `${passed} of ${plainCount(links.length, 'script')} passed${undecided === 0 ? '' : `, and ${undecided} ${undecided === 1 ? 'is' : 'are'} undecided`}.`,
+    facts: `each against a fresh cluster in ${links[0]?.result.simulated ? 'virtual time' : 'memory'}`,
     ...(links[0] === undefined ? {} : { circumstances: links[0].result.circumstances }),
     tiles: [
       { name: 'passed', value: passed, tone: passed === links.length ? 'good' : 'bad' },

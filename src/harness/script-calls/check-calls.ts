@@ -8,7 +8,7 @@ import { plainCount } from '../../base/text/count.ts';
 import type { HistoryQuestion, ScriptCalls } from '../../contract/calls/script-call.ts';
 import { checkLinearizable } from '../check.ts';
 import { type Operation, READS } from '../history/history.ts';
-import { checkedFinding, type HistoryVerdict, unreadFinding } from '../load/history-verdict.ts';
+import { checkedFinding, countedFrom, type HistoryVerdict, unreadFinding } from '../load/history-verdict.ts';
 import { modelledCall, WHOLE_READS } from './call-model.ts';
 import { type KeyHistory, keyHistoriesOf } from './key-histories.ts';
 
@@ -23,17 +23,21 @@ function hasEvidence({ operations }: KeyHistory): boolean {
 
 export async function checkCalls(calls: ScriptCalls, question: HistoryQuestion): Promise<HistoryVerdict> {
   const { histories, uncheckedCalls } = keyHistoriesOf(calls);
-  const verdict = question === 'linearizable' ? checkOrder(histories) : await checkWrites(histories, calls);
+  const verdict =
+    question === 'linearizable' ? checkOrder(histories, calls) : await checkWrites(histories, calls);
   if (uncheckedCalls === 0 || verdict.isRefuted === true) return verdict;
   const seen = `${verdict.seen}; the checker has no model for ${plainCount(uncheckedCalls, 'call')}`;
   return { ...verdict, seen, gaps: { uncheckedCalls } };
 }
 
-const check = (operations: readonly Operation[]): HistoryVerdict =>
-  checkedFinding(checkLinearizable(operations, { zeroNs: 0 }));
+const check = (operations: readonly Operation[], { zeroNs = 0 }: ScriptCalls): HistoryVerdict =>
+  countedFrom(zeroNs, checkedFinding(checkLinearizable(operations, { zeroNs })));
 
-function checkOrder(histories: readonly KeyHistory[]): HistoryVerdict {
-  const verdict = check(histories.flatMap(({ operations }) => operations));
+function checkOrder(histories: readonly KeyHistory[], calls: ScriptCalls): HistoryVerdict {
+  const verdict = check(
+    histories.flatMap(({ operations }) => operations),
+    calls,
+  );
   if (!verdict.holds || histories.some(hasEvidence)) return verdict;
   return {
     holds: false,
@@ -42,7 +46,7 @@ function checkOrder(histories: readonly KeyHistory[]): HistoryVerdict {
 }
 
 /** The writes alone must explain a final read of each key. A stale read on the way has lost nothing. */
-async function checkWrites(histories: readonly KeyHistory[], { read }: ScriptCalls): Promise<HistoryVerdict> {
+async function checkWrites(histories: readonly KeyHistory[], calls: ScriptCalls): Promise<HistoryVerdict> {
   const written = histories.filter(
     ({ isComplete, operations }) => isComplete && operations.some(isAcknowledgedWrite),
   );
@@ -51,10 +55,10 @@ async function checkWrites(histories: readonly KeyHistory[], { read }: ScriptCal
   const history = written.flatMap(({ operations }) => operations.filter(({ op }) => !READS.has(op)));
   const writes = history.filter(isAcknowledgedWrite).length;
   for (const { key, type } of written) {
-    const final = modelledCall(await read(WHOLE_READS[type](key)))?.operation;
+    const final = modelledCall(await calls.read(WHOLE_READS[type](key)))?.operation;
     if (final?.ok !== true) return unreadFinding(printBytes(key));
     history.push(final);
   }
-  const verdict = check(history);
+  const verdict = check(history, calls);
   return verdict.holds ? { holds: true, seen: `all ${writes} acknowledged writes are present` } : verdict;
 }

@@ -7,8 +7,7 @@
  */
 
 import type { ScriptCalls } from '../../contract/calls/script-call.ts';
-import { commandNamed } from '../../store/kv/commands/all-commands.ts';
-import { hasRightArity, keysOf } from '../../store/kv/execution/command.ts';
+import { keysTouchedBy, UNNAMED_KEYS } from '../../contract/calls/touched-keys.ts';
 import type { Operation } from '../history/history.ts';
 import { modelledCall, type ValueType } from './call-model.ts';
 
@@ -21,34 +20,19 @@ export interface KeyHistory {
   readonly isComplete: boolean;
 }
 
-interface Touched {
-  readonly keys: readonly string[] | 'all';
-  readonly isWrite: boolean;
-}
-
-/** Returns null for a command that concerns no key. */
-function touchedBy([name = '', ...args]: readonly string[]): Touched | null {
-  if (/^raft\.once$/i.test(name)) return touchedBy(args.slice(2));
-  // A script may write keys that it has not declared.
-  if (/^(?:eval|evalsha|fcall|flushall|flushdb|swapdb)$/i.test(name)) return { keys: 'all', isWrite: true };
-  const command = commandNamed(name);
-  if (command === undefined || !hasRightArity(command, args.length)) return null;
-  const keys = keysOf(command, args);
-  return keys.length === 0 ? null : { keys, isWrite: command.access === 'write' };
-}
-
-export function keyHistoriesOf({ calls, startsEmpty, dropped }: ScriptCalls): {
+export function keyHistoriesOf({ calls, startsEmpty, dropped, sharedKeys = [] }: ScriptCalls): {
   readonly histories: readonly KeyHistory[];
   readonly uncheckedCalls: number;
 } {
   const known = new Map<string, { readonly type: ValueType; readonly operations: Operation[] }>();
-  const endsNs = new Map<string, number>();
+  const endsNs = new Map(sharedKeys.map(key => [key, 0]));
   let allEndNs = dropped?.sinceNs ?? Infinity;
   let keyCalls = dropped?.count ?? 0;
   for (const call of calls) {
-    const touched = touchedBy(call.args);
+    const { keys, written } = keysTouchedBy(call.args);
+    const writesAll = written.includes(UNNAMED_KEYS);
     // Only a script can fail after it has written.
-    if (touched === null || (call.end?.ok === false && touched.keys !== 'all')) continue;
+    if (!writesAll && (keys.length === 0 || call.end?.ok === false)) continue;
     keyCalls++;
     const key = call.args[1] ?? '';
     const modelled = modelledCall(call);
@@ -56,9 +40,8 @@ export function keyHistoriesOf({ calls, startsEmpty, dropped }: ScriptCalls): {
     if (modelled !== null && history?.type === modelled.type) {
       history.operations.push(modelled.operation);
       known.set(key, history);
-    } else if (touched.keys === 'all') allEndNs = Math.min(allEndNs, call.callNs);
-    else if (touched.isWrite)
-      for (const written of touched.keys) endsNs.set(written, endsNs.get(written) ?? call.callNs);
+    } else if (writesAll) allEndNs = Math.min(allEndNs, call.callNs);
+    else for (const changed of written) endsNs.getOrInsert(changed, call.callNs);
   }
   const histories = Array.from(known, ([key, { type, operations }]): KeyHistory => {
     const endNs = Math.min(allEndNs, endsNs.get(key) ?? Infinity);

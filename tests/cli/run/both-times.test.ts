@@ -59,6 +59,31 @@ for (const [name, lines] of Object.entries(SCRIPTS)) {
   }
 }
 
+const BEHIND = ['isolate 2', 'repeat 12', 'try incr a', 'end'];
+const CAUGHT_UP = [...BEHIND, 'heal'];
+const LOST_WRITE = ['let old = leader', 'isolate $old', 'try as a via $old put k lost'];
+
+/** An expectation, the lines after which it holds, and those after which it fails. */
+const CONDITIONS = [
+  ['lag of 2 < 10', CAUGHT_UP, BEHIND],
+  ['log of 0 is log of 2', CAUGHT_UP, BEHIND],
+  ['throughput > 50', ['workload register rate 200'], ['workload register rate 10']],
+  ['fate of a is replaced', [...LOST_WRITE, 'wait until leader is not $old', 'heal'], ['as a put k kept']],
+] as const;
+
+for (const [condition, holdsAfter, failsAfter] of CONDITIONS) {
+  for (const mode of [{ simulated: true }, { threads: 'one' }] as const) {
+    test(`${condition} holds and fails: ${JSON.stringify(mode)}`, async () => {
+      const run = async (...lines: readonly string[]) =>
+        (await runOnNewCluster(fileOf(lines), { seed: SEED, ...mode })).outcome;
+      const held = await run(...holdsAfter, `expect ${condition} within 30s`);
+      assert.is(held.verdict, 'PASS', held.failure?.result.text);
+      const { verdict, failure } = await run(...failsAfter, `expect ${condition} for 1s`);
+      assert.equal([verdict, failure?.action.kind], ['FAIL', 'expect']);
+    });
+  }
+}
+
 /** Each fault leaves a majority, and comes with the line that ends it. */
 const FAULTS = [
   ['kill $n', 'revive $n'],

@@ -101,6 +101,70 @@ const ROWS: Readonly<Record<Condition['kind'], readonly [Row, ...Row[]]>> = {
       falseAfter: NODE_1_LEADS,
       withoutAnswer: ['PASS', 'FAIL'],
     },
+    {
+      condition: 'lag of 2 < 1',
+      opposite: 'lag of 2 >= 1',
+      trueAfter: HEALTHY,
+      falseAfter: ['isolate 2', 'put a 2'],
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
+    {
+      condition: 'lag = 2',
+      opposite: 'lag != 2',
+      trueAfter: ['kill 1', 'put a 2', 'put a 3'],
+      falseAfter: HEALTHY,
+      withoutAnswer: ['FAIL', 'PASS'],
+    },
+  ],
+  'same-log': [
+    {
+      condition: 'log of 0 is log of 2',
+      opposite: 'log of 0 is not log of 2',
+      trueAfter: ['snapshot 0'],
+      falseAfter: ['isolate 2', 'put a 2'],
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
+    // Both logs have three entries.
+    {
+      condition: 'log of 0 is not log of 1',
+      trueAfter: ['isolate 0', 'try via 0 put a 2'],
+      falseAfter: HEALTHY,
+      withoutAnswer: ['FAIL'],
+    },
+  ],
+  throughput: [
+    {
+      condition: 'throughput > 50',
+      opposite: 'throughput <= 50',
+      trueAfter: ['workload register rate 200', 'wait 500ms'],
+      falseAfter: [...LOAD, 'kill 1,2'],
+      withoutAnswer: ['UNDECIDED', 'UNDECIDED'],
+    },
+  ],
+  fate: [
+    {
+      condition: 'fate of ann is replaced',
+      opposite: 'fate of ann is not replaced',
+      calls: ['try as ann via 0 put a 2', 'heal', 'try wait until converged within 2s', 'try as ann get a'],
+      trueAfter: ['isolate 0'],
+      falseAfter: HEALTHY,
+      withoutAnswer: ['FAIL', 'UNDECIDED'],
+    },
+    {
+      condition: 'fate is committed',
+      calls: ['try put a 2'],
+      trueAfter: ['clients lose reply of next set'],
+      falseAfter: ['clients error OOM of next set'],
+      withoutAnswer: ['FAIL'],
+    },
+    {
+      condition: 'fate of ann is unknown',
+      opposite: 'fate of ann is not unknown',
+      calls: ['as ann via 0 start put a 2'],
+      trueAfter: ['isolate 0'],
+      falseAfter: ['clients lose reply of next set'],
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
   ],
   log: [
     {
@@ -328,6 +392,16 @@ test('an outage at the end of a window counts', async () => {
   await assertVerdict(cutAfter500Ms, 'available for 900ms', 'FAIL');
   await assertVerdict(cutAfter500Ms, 'value of a is 1 for 900ms', 'UNDECIDED');
 });
+
+test('`for` asks each second for its throughput, so a good average hides no outage', async () => {
+  const outage = ['workload register rate 200', 'lease cut 1500ms', 'partition 0 | 1 | 2'];
+  await assertVerdict(outage, 'throughput > 50 for 10s', 'FAIL');
+  await assertVerdict(outage, 'throughput > 50 within 10s', 'PASS');
+  await assertVerdict([...LOAD, 'workload stop'], 'throughput < 1', 'UNDECIDED');
+});
+
+test('a client without a write has no fate', () =>
+  assertVerdict(['as ann get a'], 'fate of ann is not replaced', 'UNDECIDED'));
 
 test('reads alone show no lost write', () =>
   assertVerdict(

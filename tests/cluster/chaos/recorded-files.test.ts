@@ -51,7 +51,7 @@ for (const [cluster, withWriter] of Object.entries({
     const { during, after } = await record(withWriter);
     assert.match(during['a.chaos'] ?? '', /^kill 1\n# not checked/m);
     assert.equal(Object.keys(after), ['a.chaos']);
-    assert.match(after['a.chaos'] ?? '', /^kill 1\nexpect linearizable\n$/m);
+    assert.match(after['a.chaos'] ?? '', /^kill 1\nexpect linearizable\nexpect converged within 10s\n$/m);
   });
 
 test('neither script replaces a file that has appeared during the recording', async () => {

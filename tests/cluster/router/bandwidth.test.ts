@@ -92,7 +92,9 @@ test('the queue dies with its sender, but a message that has left arrives', () =
 test('a bandwidth needs a unit that tells bits from bytes', () => {
   const texts = ['500B/s', '10kB/s', '10KB/s', '1.5MB/s', '1,5MB/s', '8Mbit/s', '1Gbit', 'OFF'];
   assert.equal(texts.map(bandwidthOf), [500, 10_000, 10_000, 1.5e6, 1.5e6, 1e6, 1.25e8, 0]);
-  for (const text of ['', '10', '10kb/s', '10Mbps', '0B/s', '1bit/s', '-1kB/s', '2000GB/s'])
+  const others = ['8Mbps', '8 kbps', '1MBps', '1MiB/s', '2KiB/s', '8Mibit/s', '800bps', '5bytes/s'];
+  assert.equal(others.map(bandwidthOf), [1e6, 1e3, 1e6, 2 ** 20, 2048, 2 ** 20, 100, 5]);
+  for (const text of ['', '10', '10kb/s', '10Mb/s', '10Mb', '10iB/s', '0B/s', '1bit/s', '-1kB/s', '2000GB/s'])
     assert.is(bandwidthOf(text), null, text);
 });
 

@@ -21,11 +21,34 @@ test('the script kills and revives the same node, checks the replies, and leaves
     acts: actsOf('SET price 5', 'kil 3', 'kill leader', 'LPUSH jobs a', 'revive all', 'n1> GET price'),
   });
   assert.ok('script' in made);
-  assert.not.match(made.script, /kil 3|kill leader/);
+  assert.not.match(made.script, /kil 3/);
   assert.match(made.script, /^expect reply is 5$/m);
   const { verdict, status } = await simulated(made.script, 1);
   assert.equal([verdict, status.nodes.map(({ state }) => state === 'down')], ['PASS', [false, false, false]]);
   assert.is((await simulated(made.script.replace('price 5', 'price 6'), 1)).verdict, 'FAIL');
+});
+
+test('the script keeps text beyond ASCII, and checks the final values', async () => {
+  const made = await shared({ acts: actsOf('SET name José', 'GET name', 'SET city 東京', 'GET city') });
+  assert.ok('script' in made);
+  for (const line of ['reply is José', 'reply is 東京', 'value of name is José', 'value of city is 東京'])
+    assert.match(made.script, new RegExp(`^expect ${line}$`, 'm'));
+});
+
+test('a fault that the lab has refused leaves the script', async () => {
+  const acts = [
+    { atMs: 2_000, line: 'kill leader' },
+    { atMs: 2_100, line: 'kill leader' },
+  ];
+  const made = await shared({ acts });
+  assert.equal('script' in made && made.script.match(/^.*kill.*/gm), ['kill leader']);
+});
+
+test('the script does not judge a key of the simulated clients', async () => {
+  const made = await shared({ acts: actsOf('SET x hello', 'GET x') });
+  assert.ok('script' in made);
+  assert.match(made.script, /^# Another client has written these keys.*: x$/m);
+  assert.not.match(made.script, /expect (?:reply|value)/);
 });
 
 test('a run goes on unchanged after its script was checked', async () => {

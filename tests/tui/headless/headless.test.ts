@@ -91,11 +91,21 @@ test('--matrix sets the links, and a lossy matrix beside the config is named if 
   }
 });
 
+test('--exec marks a failed line, hints at try, and still exports', async () => {
+  const file = join(folder, 'failed.chaos');
+  const lines = `RPUSH l ${'x '.repeat(30)}; get l; put never 1; export ${JSON.stringify(file)}`;
+  const { code, stdout, stderr } = await run(['--nodes', '1', '--no-gateway', '--exec', lines]);
+  assert.is(code, 1);
+  assert.match(stdout, /^> get l\nfailed: .*WRONGTYPE/m);
+  assert.match(stderr, /line 3: never ran[\s\S]*line 2 has failed.*`try`/);
+  assert.match(readFileSync(file, 'utf8'), /^RPUSH l x .*\n.*\ntry get l\n[\s\S]*^expect reply is( x){30}$/m);
+});
+
 test('--exec exports its session, and replaces no file', async () => {
   const file = join(folder, 'exported.chaos');
   const lines = `put a 1; get a; export ${JSON.stringify(file)}; export ${JSON.stringify(file)}`;
   const { stdout } = await run(['--nodes', '1', '--no-gateway', '--exec', lines]);
-  assert.match(stdout, /2 expectations[\s\S]*is there already/);
+  assert.match(stdout, /4 expectations[\s\S]*is there already/);
   assert.match(readFileSync(file, 'utf8'), 'get a\nexpect reply is 1\n');
 });
 

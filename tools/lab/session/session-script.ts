@@ -10,12 +10,13 @@ import type { Interpreter } from '../../../src/cluster/chaos/interpreter.ts';
 import { quoteBytes, words } from '../../../src/cluster/chaos/language/quote.ts';
 import type { Draft, Recording } from '../../../src/cluster/chaos/language/session-recording.ts';
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
-import { withHistoryCheck } from '../../../src/cluster/chaos/script/finish-recording.ts';
+import { type Ending, newestCopyIn, withEnding } from '../../../src/cluster/chaos/script/finish-recording.ts';
 import { recordingOf } from '../../../src/cluster/chaos/script/recorded-script.ts';
 import type { CommandResult } from '../../../src/cluster/control/handle.ts';
 import { errorCodeOf, wholeReply } from '../../../src/contract/calls/recorded-reply.ts';
 import { storeReplyOf } from '../../../src/contract/calls/store-reply.ts';
 import { tryDraft } from '../../../src/sim/cluster/try-draft.ts';
+import type { Machine } from '../../../src/sim/machine/machine.ts';
 import type { NextRound } from '../../../src/sim/machine/virtual-time.ts';
 import type { Experiment } from '../experiment/experiment.ts';
 import { droppedMessage } from './act-kinds.ts';
@@ -48,8 +49,9 @@ export class ConsoleRecord {
     const route = this.#namedAt.has(node) ? `as at-n${node} via ${node}` : isToLeader ? '' : `via ${node}`;
     const action = parseQuietly(words(route, 'redis', ...args.map(quoteBytes)));
     const record = action === null ? null : this.#recorder().begin(action);
+    if (record !== null) this.#recorder().claim(args);
     return (result, reply) => {
-      const recorded = reply === null ? null : wholeReply(storeReplyOf(reply, 'latin1'));
+      const recorded = reply === null ? null : wholeReply(storeReplyOf(reply, 'utf8'));
       const isUnknown = recorded === null || errorCodeOf(recorded) === 'TIMEOUT';
       const outcome = isUnknown ? null : { ok: recorded.type !== 'error', reply: recorded };
       record?.called({ args, node, isPlain: true, mayBeStale: false, outcome });
@@ -64,18 +66,30 @@ function whyNoScript({ rule, plan }: Experiment): string | null {
   return plan === null ? null : 'This run uses settings of the simulator that a script cannot contain.';
 }
 
+/** Reads the newest replica directly, because a request would change the run. */
+export function finalReaderOf({ control, group }: Machine): Ending['reader'] {
+  const status = control.status();
+  const node = newestCopyIn(status);
+  const driver = group.nodes[node ?? -1]?.driver;
+  if (node === undefined || driver == null) return null;
+  return {
+    copyAt: node === status.leader ? null : node,
+    read: async words => wholeReply(driver.look(words)),
+  };
+}
+
 /** Call this between two steps of the session, because it runs other simulations in this thread. */
 export async function sharedScript(
   experiment: Experiment,
   draft: Draft | null,
-  isViolated: boolean,
+  ending: Ending,
   nextRound: NextRound,
 ): Promise<SharedScript> {
   const { script, acts } = experiment;
   const refusal = whyNoScript(experiment);
   if (refusal !== null || draft === null) return { refusal: refusal ?? 'The lab has not recorded this run.' };
   if (script !== null && acts.length === 0) return { script };
-  const checked = withHistoryCheck(draft, isViolated);
+  const checked = await withEnding(draft, ending);
   const recording = recordingOf(
     '',
     checked,

@@ -40,7 +40,7 @@ import { redisLineOf } from './redis-line.ts';
 import { mustBeRead, playScene, type Scene, type SceneCard, sceneOf } from './scene-play.ts';
 import { readScriptText } from './script-file.ts';
 import { playScript, type ScriptEnd } from './script-play.ts';
-import { ConsoleRecord, type SharedScript, sharedScript } from './session-script.ts';
+import { ConsoleRecord, finalReaderOf, type SharedScript, sharedScript } from './session-script.ts';
 import { SimulatedWorkload } from './simulated-workload.ts';
 import { Director } from './story/director.ts';
 import { factsOf } from './story/facts.ts';
@@ -239,12 +239,13 @@ export class LabSession {
   /** Returns the session so far as a script. */
   script(): Promise<SharedScript> {
     this.#record();
-    return sharedScript(
-      this.experiment,
-      this.#interpreter.recorder.session(OWN_SESSION),
-      this.verdict.violation !== null,
-      this.#nextRound,
-    );
+    const { recorder } = this.#interpreter;
+    const ending = {
+      isViolated: this.verdict.violation !== null,
+      reader: finalReaderOf(this.machine),
+      otherWrites: (keys: readonly string[]) => recorder.otherWrites(keys),
+    };
+    return sharedScript(this.experiment, recorder.session(OWN_SESSION), ending, this.#nextRound);
   }
 
   /** Whether the plan has reached its end. */

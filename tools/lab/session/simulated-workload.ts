@@ -62,6 +62,10 @@ export class SimulatedWorkload implements WorkloadRunner {
     return this.#operations.filter(({ ok }) => ok === wanted).length;
   }
 
+  acknowledged(): number {
+    return this.#count(true);
+  }
+
   #evidence(): Evidence {
     const writes = this.#operations.filter(({ op }) => !READS.has(op));
     return {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { bytesOfText } from '../../../base/stored-text.ts';
 import { withDecimalPoint } from '../../../base/text/decimal-comma.ts';
 import { CommandSyntaxError } from './syntax-error.ts';
 import type { Token } from './tokenizer.ts';
@@ -24,6 +25,9 @@ export interface ParseContext {
   readonly anyMessage?: boolean;
 }
 
+const OPERATOR = /[<>=!≤≥≠]+/;
+const SPELLINGS: Readonly<Record<string, string>> = { '≤': '<=', '≥': '>=', '≠': '!=', '==': '=' };
+
 const MAX_NODE = 254;
 const NODE_WORDS = ['leader', 'follower', 'random'] as const;
 
@@ -38,7 +42,7 @@ interface DurationOptions {
 
 export class ArgumentReader {
   readonly context: ParseContext;
-  readonly #tokens: readonly Token[];
+  #tokens: readonly Token[];
   readonly #lineEnd: number;
   #at = 0;
 
@@ -117,6 +121,44 @@ export class ArgumentReader {
     return word;
   }
 
+  /**
+   * Makes the first operator of the remaining words a word of its own, in its plain spelling: `term≥3` becomes `term >= 3`.
+   *
+   * @param isLast whether the words after this one are the user's values, which stay as they are
+   */
+  splitOperator(isLast: (word: string) => boolean = () => false): void {
+    const at = this.#tokens.findIndex(
+      ({ text, quoted }, place) => place >= this.#at && !quoted && (OPERATOR.test(text) || isLast(text)),
+    );
+    const token = this.#tokens[at];
+    const found = token && OPERATOR.exec(token.text);
+    if (!found) return;
+    const [from, to] = [found.index, found.index + found[0].length];
+    const part = (start: number, end: number, text = token.text.slice(start, end)): Token[] =>
+      text === ''
+        ? []
+        : [
+            {
+              text,
+              bytes: bytesOfText(text),
+              quoted: false,
+              start: token.start + start,
+              end: token.start + end,
+            },
+          ];
+    const parts = [...part(0, from), ...part(from, to, SPELLINGS[found[0]]), ...part(to, token.text.length)];
+    this.#tokens = this.#tokens.toSpliced(at, 1, ...parts);
+  }
+
+  /** Reads a word. A number takes the next word as its unit, if `isValid` accepts both together. */
+  quantity(expected: string, isValid: (text: string) => boolean): Pick<Token, 'text' | 'start'> {
+    const token = this.next(expected);
+    const unit = this.peekText() ?? '';
+    if (!/\d$/.test(token.text) || !/^[\p{L}%/]/u.test(unit) || !isValid(token.text + unit)) return token;
+    this.#at++;
+    return { text: token.text + unit, start: token.start };
+  }
+
   /** Reports an error if any arguments are left. */
   end(): void {
     if (!this.atEnd) this.failHere('the end of the line');
@@ -156,10 +198,11 @@ export class ArgumentReader {
 
   /** Reads a probability from 0 to 1, or a percentage. */
   probability(): number {
-    const percent = /^(\d+(?:[.,]\d+)?)%$/.exec(this.peekText() ?? '')?.[1];
+    const hasSpace = this.peekText(1) === '%';
+    const percent = /^(\d+(?:[.,]\d+)?)%$/.exec(`${this.peekText()}${hasSpace ? '%' : ''}`)?.[1];
     const value = percent === undefined ? Number.NaN : Number(`${plainNumber(percent)}e-2`);
     if (value <= 1) {
-      this.#at++;
+      this.#at += hasSpace ? 2 : 1;
       return value;
     }
     return this.number('a probability 0–1', value => value >= 0 && value <= 1);
@@ -168,7 +211,7 @@ export class ArgumentReader {
   /** Reads a duration in milliseconds, with a resolution of one microsecond. */
   durationMs(options: DurationOptions = {}): number {
     const expected = options.what ?? 'a time such as 500ms, 2s or 1m';
-    const token = this.next(expected);
+    const token = this.quantity(expected, text => durationOf(text, 0, true) !== null);
     const ms = durationOf(token.text, options.bareUnitMs ?? 0, options.signed ?? false);
     if (ms === null) this.fail(token.start, expected, token.text || '""');
     if (Math.abs(ms) > LONGEST_MS) this.fail(token.start, 'a time of at most 24 hours', token.text);
@@ -222,13 +265,20 @@ export class ArgumentReader {
 /** Converts the minus sign (U+2212) and the decimal comma that users copy from screens and web pages. */
 const plainNumber = (text: string): string => withDecimalPoint(text.replace(/^\u2212/, '-'));
 
-const UNITS_MS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, min: 60_000 };
+const UNITS_MS: readonly (readonly [name: RegExp, ms: number])[] = [
+  [/^(?:[uµμ]s(?:ecs?)?|microseconds?)$/, 0.001],
+  [/^(?:ms(?:ecs?)?|millis(?:econds?)?)$/, 1],
+  [/^(?:s|secs?|seconds?)$/, 1000],
+  [/^(?:m|mins?|minutes?)$/, 60_000],
+  [/^(?:h|hrs?|hours?)$/, 3_600_000],
+];
 const LONGEST_MS = 24 * 3_600_000;
 
 const durationOf = (text: string, bareUnitMs: number, signed: boolean): number | null => {
-  const match = /^([+-]?)(\d+\.?\d*|\.\d+)([a-z]*)$/.exec(plainNumber(text).toLowerCase());
+  const match = /^([+-]?)(\d+\.?\d*|\.\d+)([a-zµμ]*)$/.exec(plainNumber(text).toLowerCase());
   if (match === null || (match[1] !== '' && !signed)) return null;
-  const unit = match[3] === '' ? bareUnitMs : (UNITS_MS[match[3] ?? ''] ?? 0);
+  const unit =
+    match[3] === '' ? bareUnitMs : (UNITS_MS.find(([name]) => name.test(match[3] ?? ''))?.[1] ?? 0);
   const ms = Math.round(Number(match[2]) * unit * 1000) / 1000;
   if (unit === 0) return null;
   return match[1] === '-' && ms !== 0 ? -ms : ms;

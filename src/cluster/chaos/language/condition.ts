@@ -11,6 +11,7 @@ import {
   isAtLimit,
   printReplyCondition,
   type ReplyCondition,
+  readOwner,
   readReplyCondition,
 } from './reply-condition.ts';
 import { type NodePick, printPick, readPick, variableIn } from './selector.ts';
@@ -32,9 +33,34 @@ export interface LatencyCondition {
   readonly ms: number;
 }
 
+export interface ThroughputCondition {
+  readonly kind: 'throughput';
+  readonly operator: Operator;
+  /** Acknowledged calls of the workload per second. */
+  readonly operand: Operand;
+}
+
+export const FATE_WORDS = ['committed', 'replaced', 'unknown'] as const;
+
+export interface FateCondition {
+  readonly kind: 'fate';
+  /** Null: the last write of any client. */
+  readonly client: string | null;
+  readonly fate: (typeof FATE_WORDS)[number];
+  readonly negated: boolean;
+}
+
 export type Condition =
   | ReplyCondition
   | LatencyCondition
+  | ThroughputCondition
+  | FateCondition
+  | {
+      readonly kind: 'same-log';
+      readonly node: NodePick;
+      readonly other: NodePick;
+      readonly negated: boolean;
+    }
   | { readonly kind: 'leader-exists' | 'no-leader' | 'converged' | 'hashes-equal' }
   | { readonly kind: 'leader-is'; readonly node: NodePick; readonly negated: boolean }
   | {
@@ -78,7 +104,7 @@ export type Condition =
 
 const EXPECTED_CONDITION =
   'a condition: leader, no leader, leader is, node, value of, reply, messages of, $NAME, converged, state hashes equal, ' +
-  'available, unavailable, log of, vote of, latency, elections, term, commit, applied, last, snapshot, keys or up';
+  'available, unavailable, log of, vote of, fate of, latency, throughput, elections, term, commit, applied, lag, last, snapshot, keys or up';
 
 /** Returns whether the condition judges the whole history. Such a condition is checked once instead of polled. */
 export const isOfHistory = ({ kind }: Condition): boolean =>
@@ -111,7 +137,11 @@ export const readExpectation = (reader: ArgumentReader): Condition => {
   return { kind: 'nothing-lost' };
 };
 
+/** After these words, `<` and `=` are parts of the user's keys and values. */
+const BEFORE_VALUES = /^(?:value|is|are|contains?|lacks?)$/i;
+
 export const readCondition = (reader: ArgumentReader): Condition => {
+  reader.splitOperator(word => BEFORE_VALUES.test(word));
   if (reader.keyword('no')) {
     reader.expectKeyword('leader');
     return { kind: 'no-leader' };
@@ -132,7 +162,7 @@ export const readCondition = (reader: ArgumentReader): Condition => {
   if (reader.keyword('unavailable')) return { kind: 'unavailable', via: readVia(reader) };
   if (reader.keyword('node')) return readNodeIs(reader);
   if (reader.keyword('value')) return readValue(reader);
-  if (reader.keyword('log')) return { kind: 'log', ...readOfNodeIs(reader), terms: readTerms(reader) };
+  if (reader.keyword('log')) return readLog(reader);
   if (reader.keyword('vote'))
     return {
       kind: 'vote',
@@ -140,6 +170,8 @@ export const readCondition = (reader: ArgumentReader): Condition => {
       votedFor: reader.keyword('none') ? null : readPick(reader),
     };
   if (reader.keyword('latency')) return readLatency(reader);
+  if (reader.keyword('throughput')) return readThroughput(reader);
+  if (reader.keyword('fate')) return readFate(reader);
   return readComparison(reader) ?? readReplyCondition(reader) ?? reader.failHere(EXPECTED_CONDITION);
 };
 
@@ -171,9 +203,38 @@ function readOfNodeIs(reader: ArgumentReader): { readonly node: NodePick; readon
   return { node, negated: reader.keyword('not') };
 }
 
+function readLog(reader: ArgumentReader): Condition {
+  const own = readOfNodeIs(reader);
+  if (!reader.keyword('log')) return { kind: 'log', ...own, terms: readTerms(reader) };
+  reader.expectKeyword('of');
+  return { kind: 'same-log', ...own, other: readPick(reader) };
+}
+
+function readFate(reader: ArgumentReader): Condition {
+  const client = readOwner(reader);
+  reader.expectKeyword('is');
+  const negated = reader.keyword('not');
+  return { kind: 'fate', client, negated, fate: reader.choice(FATE_WORDS) };
+}
+
+const RATE = /^(\d{1,15}(?:\.\d+)?)(?:(?:ops?|calls)?\/s)?$/;
+
+function readThroughput(reader: ArgumentReader): Condition {
+  const operator = readOperator(reader);
+  const expected = 'a number of calls per second';
+  if (reader.peekText()?.startsWith('$'))
+    return { kind: 'throughput', operator, operand: readOperand(reader) };
+  const { text, start } = reader.quantity(expected, rate => RATE.test(rate));
+  return {
+    kind: 'throughput',
+    operator,
+    operand: Number(RATE.exec(text)?.[1] ?? reader.fail(start, expected, text || '""')),
+  };
+}
+
 function readTerms(reader: ArgumentReader): readonly Operand[] {
   if (reader.keyword('empty')) return [];
-  const terms = [readOperand(reader, 'the terms of the entries, such as 1 1 2, or empty')];
+  const terms = [readOperand(reader, 'the terms of the entries, such as 1 1 2, empty, or log of NODE')];
   while (!isAtLimit(reader)) terms.push(readOperand(reader, 'a term'));
   return terms;
 }
@@ -254,6 +315,12 @@ export const printCondition = (condition: Condition): string => {
       const terms = condition.terms.map(printOperand).join(' ') || 'empty';
       return `log of ${printPick(condition.node)} is ${not(condition.negated)}${terms}`;
     }
+    case 'same-log':
+      return `log of ${printPick(condition.node)} is ${not(condition.negated)}log of ${printPick(condition.other)}`;
+    case 'throughput':
+      return `throughput ${condition.operator} ${printOperand(condition.operand)}`;
+    case 'fate':
+      return `fate ${condition.client === null ? '' : `of ${condition.client} `}is ${not(condition.negated)}${condition.fate}`;
     case 'vote': {
       const vote = condition.votedFor === null ? 'none' : printPick(condition.votedFor);
       return `vote of ${printPick(condition.node)} is ${not(condition.negated)}${vote}`;

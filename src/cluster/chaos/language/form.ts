@@ -9,7 +9,7 @@ import { FAULT_KINDS } from '../../../contract/faults/fault-kinds.ts';
 import { REDIS_COMMANDS } from '../../control/clients/redis-commands.ts';
 import { MESSAGE_TYPES } from '../../router/message-language.ts';
 import { COMMAND_NAMES } from './command-table.ts';
-import { ROLE_WORDS, STATE_WORDS } from './condition.ts';
+import { FATE_WORDS, ROLE_WORDS, STATE_WORDS } from './condition.ts';
 import { MEASURES, NODE_MEASURES } from './measure.ts';
 import { OPERATORS } from './operator.ts';
 import { quoteBytes } from './quote.ts';
@@ -42,9 +42,12 @@ export const CONDITION_FORMS: readonly string[] = [
   'value of KEY is not VALUE',
   'value of KEY at NODE is VALUE',
   'log of NODE is [not] TERMS',
+  'log of NODE is [not] log of NODE',
   'vote of NODE is [not] NODE',
   'vote of NODE is [not] none',
   'latency PERCENTILE OPERATOR DURATION',
+  'throughput OPERATOR N',
+  'fate [of CLIENT] is [not] FATE',
   'reply [of CLIENT] is [not] WORDS',
   'reply [of CLIENT] is [not] error [ERROR]',
   'reply [of CLIENT] contains WORDS',
@@ -180,6 +183,8 @@ const wordsOf = (parameter: string, context: FormContext): readonly string[] => 
       return context.messages ?? MESSAGE_TYPES;
     case 'STATE':
       return [...ROLE_WORDS, ...STATE_WORDS];
+    case 'FATE':
+      return FATE_WORDS;
     case 'FAULTS':
       return FAULT_KINDS;
     case 'WORKLOADS':

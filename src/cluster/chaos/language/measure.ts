@@ -6,8 +6,8 @@
 import type { ArgumentReader } from './argument-reader.ts';
 import { type NodePick, printPick, readPick } from './selector.ts';
 
-/** `last` is the index of the last log entry. */
-export const NODE_MEASURES = ['term', 'commit', 'applied', 'last', 'snapshot', 'keys'] as const;
+/** `last` is the index of the last log entry. `lag` counts the committed entries that a node has not applied. */
+export const NODE_MEASURES = ['term', 'commit', 'applied', 'last', 'snapshot', 'keys', 'lag'] as const;
 /** `up` is the number of nodes that are up. `elections` counts those that were won since the script began. */
 export const MEASURES = [...NODE_MEASURES, 'up', 'elections'] as const;
 

@@ -25,6 +25,14 @@ export const quoteBytes = (bytes: string): string => {
 /** Quotes text, such as the name of a file. */
 export const quoteText = (text: string): string => quoteBytes(bytesOfText(text));
 
+const MAX_LISTED_KEYS = 50;
+
+/** Names keys in a comment or a message. */
+export function keyList(keys: readonly string[]): string {
+  const more = keys.length - MAX_LISTED_KEYS;
+  return keys.slice(0, MAX_LISTED_KEYS).map(quoteBytes).join(', ') + (more > 0 ? `, and ${more} more` : '');
+}
+
 /** Joins the parts of a line, without the empty ones. */
 export const words = (...parts: readonly (string | number)[]): string =>
   parts.filter(part => part !== '').join(' ');

@@ -8,7 +8,7 @@ import { found } from '../../../base/text/found.ts';
 import type { Token } from './tokenizer.ts';
 import { nameIn, textsIn } from './word.ts';
 
-const CLOCK_WITHOUT_UNIT = /^\s*(?:try\s+)?clock\s+\S+\s+([+\u2212-]?\d[\d.,]*)(?:\s|$)/i;
+const CLOCK_WITHOUT_UNIT = /^\s*(?:try\s+)?clock\s+\S+\s+([+\u2212-]?\d[\d.,]*)(?:\s+[^\s\p{L}]|\s*$)/iu;
 
 const PARTITION_WITHOUT_BAR = /^\s*(?:try\s+)?partition\s([^|#]*)(?:#.*)?$/i;
 

@@ -9,25 +9,52 @@ export interface DraftLine {
   readonly text: string;
   /**
    * `command`: gets `try` if it can fail. `reply`: expects a reply of the session. `check`: an `expect` of the user. `history`: checks
-   * that the history is linearizable, or has lost no write.
+   * that the history is linearizable, or has lost no write. `comment`: has no effect.
    */
-  readonly role: 'command' | 'reply' | 'check' | 'history';
+  readonly role: 'command' | 'reply' | 'check' | 'history' | 'comment';
   /** Why the expectation cannot stay, if the session already shows that. */
   readonly doubt?: string;
   /** Set if the session has contradicted this check. */
   readonly hasFailed?: true;
   /** Set if the line may read keys that no line of the draft writes. */
   readonly readsOtherKeys?: true;
-  /** Set for the check that the recorder adds at the end. */
+  /** The keys on whose values the line depends. */
+  readonly keys?: readonly string[];
+  /** Set for a command that only checks a condition, such as `wait until`. */
+  readonly isCondition?: true;
+  /** Set for a check that the recorder adds, and that may go without a comment. */
   readonly isAdded?: true;
+  /** Set if the line may go, provided that every other line then has the same result. */
+  readonly isOptional?: true;
+}
+
+export interface WrittenKey {
+  readonly key: string;
+  /** The last command that has written the key. */
+  readonly args: readonly string[];
+  /** Set if a command has removed random elements. */
+  readonly isDrawn?: true;
+}
+
+/** What clients outside the session have written. */
+export interface OtherWrites {
+  readonly keys: readonly string[];
+  /** Whether they may have written further keys, for example in a Lua script. */
+  readonly hasMore: boolean;
 }
 
 export interface Draft {
   readonly seed: number;
   readonly lines: readonly DraftLine[];
+  /** The same session at full speed. Absent unless the user has stopped or slowed the time. */
+  readonly atFullSpeed?: readonly DraftLine[];
+  /** The keys of database 0 that the session has written, in the order of their last writes. */
+  readonly written: readonly WrittenKey[];
+  /** Whether the store had keys before the session. */
+  readonly hadKeys: boolean;
   /** The end of the session that is missing, because the record has a limit. */
   readonly missing: 'beginning' | 'end' | null;
-  /** Whether lost messages, or a write with an unknown outcome, leave more to chance than usual. */
+  /** Whether faults, stale reads or random replies leave more to chance than usual. */
   readonly hasChance: boolean;
 }
 
@@ -37,11 +64,15 @@ export interface LineTrial {
   undecided: number;
   /** Set if a script cannot have the line, for example because it uses a name from before the recording. */
   isInvalid?: true;
+  /** Set for an optional line that the runs have not needed. */
+  isIdle?: true;
 }
 
 export interface Trial {
   readonly runs: number;
-  /** One entry for each line of the draft. */
+  /** Set if the runs had the lines `atFullSpeed`. */
+  readonly isAtFullSpeed?: true;
+  /** One entry for each line. */
   readonly lines: readonly LineTrial[];
 }
 
@@ -56,7 +87,7 @@ export interface Recording {
   readonly path: string;
   readonly script: string;
   readonly lines: number;
-  /** Counts the expectations and the comments, and says what limits the script. */
+  /** Counts the expectations, the comments and the seeds, and says what limits the script. */
   readonly summary: string;
 }
 

@@ -78,6 +78,8 @@ export interface WorkloadRunner {
     percent: number,
     window: (() => Promise<void>) | null,
   ): Promise<{ readonly ms: number; readonly calls: number; readonly failed: number }>;
+  /** Returns the number of acknowledged calls so far. */
+  acknowledged?(): number;
   /** Checks the key commands of the session itself. */
   checkCalls?(calls: ScriptCalls, question: HistoryQuestion): Promise<HistoryFinding>;
   /** Stops the clients and deletes the history. */

@@ -10,7 +10,7 @@ import {
   itemsOf,
   type RecordedReply,
 } from '../../../contract/calls/recorded-reply.ts';
-import { commandNamed } from '../../../store/kv/commands/all-commands.ts';
+import { keysTouchedBy, UNNAMED_KEYS } from '../../../contract/calls/touched-keys.ts';
 import type { EndedCall } from '../../control/handle.ts';
 import { printItems } from '../language/reply-condition.ts';
 
@@ -20,6 +20,7 @@ const MAX_REPLY_CHARACTERS = 10_000;
 const readsClock = (name: string): boolean =>
   CLOCK_COMMANDS.includes(name.toLowerCase()) ||
   /^(?:time|lastsave|info|client|hello|role|object|memory|slowlog|latency)$/i.test(name);
+export const BY_CHANCE = 'depends on chance';
 /** These errors say that the cluster could not serve the call. All others depend on the command and the data. */
 const UNAVAILABLE: ReadonlySet<string | null> = new Set([
   null,
@@ -33,8 +34,10 @@ const UNAVAILABLE: ReadonlySet<string | null> = new Set([
 /** What a script needs to know about an ended call. */
 export interface CallReply {
   readonly node: number | null;
-  readonly key: string | undefined;
-  readonly mayWrite: boolean;
+  readonly args: readonly string[];
+  readonly keys: readonly string[];
+  readonly written: readonly string[];
+  readonly mayBeStale: boolean;
   /** `served`: the store has executed or rejected the command. */
   readonly outcome: 'served' | 'unavailable' | 'unknown';
   /** The words after `reply`. Null: the success of the line says everything. */
@@ -42,26 +45,29 @@ export interface CallReply {
   readonly doubt: string | null;
 }
 
-function valueTest(name: string, reply: RecordedReply): Pick<CallReply, 'test' | 'doubt'> {
+export function valueTest(args: readonly string[], reply: RecordedReply): Pick<CallReply, 'test' | 'doubt'> {
+  const [name = ''] = args;
   if (reply.type === 'status' && ['OK', 'QUEUED'].includes(reply.value)) return { test: null, doubt: null };
   const items = printItems(itemsOf(reply));
   if (!isWholeReply(reply) || items.length > MAX_REPLY_CHARACTERS)
     return { test: 'is …', doubt: 'the reply is too long' };
-  const doubt = readsClock(name)
+  const isTimed = readsClock(name) || (/^xadd$/i.test(name) && args.includes('*'));
+  const doubt = isTimed
     ? 'depends on timing'
     : RANDOM_COMMANDS.includes(name.toLowerCase())
-      ? 'depends on chance'
+      ? BY_CHANCE
       : null;
   return { test: `is ${items}`, doubt };
 }
 
-export function callReplyOf({ args: [name = '', key], node, outcome }: EndedCall): CallReply {
-  const call = { node, key, mayWrite: commandNamed(name)?.access !== 'read' };
+export function callReplyOf({ args, node, mayBeStale, outcome }: EndedCall): CallReply {
+  const { keys, written } = keysTouchedBy(args);
+  const call = { node, args, keys, written: written.filter(key => key !== UNNAMED_KEYS), mayBeStale };
   if (outcome?.ok === true)
     return {
       ...call,
       outcome: 'served',
-      ...(outcome.reply === null ? { test: null, doubt: null } : valueTest(name, outcome.reply)),
+      ...(outcome.reply === null ? { test: null, doubt: null } : valueTest(args, outcome.reply)),
     };
   const code = errorCodeOf(outcome?.reply ?? null);
   if (!UNAVAILABLE.has(code)) return { ...call, outcome: 'served', test: `is error ${code}`, doubt: null };

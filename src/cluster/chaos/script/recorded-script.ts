@@ -5,6 +5,7 @@
  */
 
 import { count } from '../../../base/text/count.ts';
+import { hideSecrets } from '../../../base/text/secrets.ts';
 import type { Draft, DraftLine, LineTrial, Recording, Trial } from '../language/session-recording.ts';
 
 type Outcome = 'command' | 'holds' | 'fails' | 'comment';
@@ -15,6 +16,8 @@ interface Written {
 }
 
 const UNTRIED: LineTrial = { failed: 0, undecided: 0 };
+
+const OMITTED: Written = { lines: [], outcome: 'command' };
 
 const comment = ({ text }: DraftLine, reason: string): Written => ({
   lines: [`# ${reason}: ${text}`],
@@ -33,12 +36,14 @@ function violation(line: DraftLine, failed: number, runs: number): Written {
 function historyCheck(line: DraftLine, { failed, undecided }: LineTrial, runs: number): Written {
   if (failed > 0 || line.hasFailed) return violation(line, failed, runs);
   if (runs === 0 ? !line.isAdded : undecided === 0) return { lines: [line.text], outcome: 'holds' };
-  return line.isAdded ? { lines: [], outcome: 'command' } : comment(line, 'too few calls decide it');
+  return line.isAdded ? OMITTED : comment(line, 'too few calls decide it');
 }
 
 function expectation(line: DraftLine, { failed, undecided }: LineTrial, runs: number): Written {
   if (line.hasFailed) return violation(line, failed, runs);
   if (line.doubt !== undefined) return comment(line, line.doubt);
+  if (line.isAdded)
+    return runs > 0 && failed + undecided === 0 ? { lines: [line.text], outcome: 'holds' } : OMITTED;
   if (runs === 0)
     return line.role === 'check' ? { lines: [line.text], outcome: 'holds' } : comment(line, 'not checked');
   const held = runs - failed - undecided;
@@ -46,22 +51,30 @@ function expectation(line: DraftLine, { failed, undecided }: LineTrial, runs: nu
   if (held > 0) return comment(line, `depends on chance (held in ${held} of ${runs} runs)`);
   return comment(
     line,
-    line.readsOtherKeys ? 'depends on earlier keys, or on another client' : 'depends on timing',
+    line.readsOtherKeys ? 'depends on earlier keys, or on another client' : 'differs in the simulator',
   );
 }
 
 function written(line: DraftLine, trial: LineTrial, runs: number): Written {
+  if (trial.isIdle) return OMITTED;
+  if (line.role === 'comment') return { lines: [`# ${line.text}`], outcome: 'command' };
   if (trial.isInvalid) return comment(line, 'no script can run this line alone');
   if (line.role === 'history') return historyCheck(line, trial, runs);
-  if (line.role !== 'command') return expectation(line, trial, runs);
+  if (line.role !== 'command' || line.doubt !== undefined) return expectation(line, trial, runs);
   const mayFail = trial.failed + trial.undecided > 0 && !line.text.startsWith('try ');
   return { lines: [`${mayFail ? 'try ' : ''}${line.text}`], outcome: 'command' };
 }
 
 /** @param trial the simulated runs, or why there are none */
 export function recordingOf(path: string, draft: Draft, trial: Trial | string): Recording {
-  const { runs, lines: trials } = typeof trial === 'string' ? { runs: 0, lines: [] } : trial;
-  const all = draft.lines.map((line, at) => written(line, trials[at] ?? UNTRIED, runs));
+  const {
+    runs,
+    lines: trials,
+    isAtFullSpeed,
+  }: Trial = typeof trial === 'string' ? { runs: 0, lines: [] } : trial;
+  const all = ((isAtFullSpeed && draft.atFullSpeed) || draft.lines).map((line, at) =>
+    written(line, trials[at] ?? UNTRIED, runs),
+  );
   const number = (outcome: Outcome): number => all.filter(one => one.outcome === outcome).length;
   const limits = [
     ...(draft.missing === null
@@ -69,13 +82,15 @@ export function recordingOf(path: string, draft: Draft, trial: Trial | string): 
       : [`the ${draft.missing} of the session is gone, because its record has a limit`]),
     ...(typeof trial === 'string' ? [`not checked in the simulator: ${trial.split('\n')[0]}`] : []),
   ];
-  const lines = [...all.flatMap(one => one.lines), ...limits.map(limit => `# ${limit}`)];
+  const lines = [...all.flatMap(one => one.lines), ...limits.map(limit => `# ${limit}`)].map(line =>
+    hideSecrets(line),
+  );
   const failing = number('fails') === 0 ? '' : ` (${number('fails')} failing)`;
   const counts = `${count(number('holds') + number('fails'), 'expectation')}${failing}, ${number('comment')} left as ${number('comment') === 1 ? 'a comment' : 'comments'}`;
   return {
     path,
     script: `${lines.join('\n')}\n`,
     lines: lines.length,
-    summary: [counts, ...limits].join('; '),
+    summary: [runs === 0 ? counts : `${counts}, simulated with ${count(runs, 'seed')}`, ...limits].join('; '),
   };
 }

@@ -6,7 +6,8 @@
 
 import { type ClusterConfig, DEFAULT_CONFIG } from '../../../base/config/cluster-config.ts';
 import { settingsOf } from '../../../base/config/with-settings.ts';
-import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.ts';
+import { keysTouchedBy, UNNAMED_KEYS } from '../../../contract/calls/touched-keys.ts';
+import { activeFaultsOf, faultsOf, linesOf } from '../../../contract/faults/active-faults.ts';
 import { isPassable } from '../../../contract/link-faults.ts';
 import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { CommandResult, EndedCall } from '../../control/handle.ts';
@@ -14,14 +15,17 @@ import { type Action, isCommandName, rowOf, withoutTry } from '../language/comma
 import type { ExecutionContext } from '../language/execution/execution-context.ts';
 import { print } from '../language/print.ts';
 import { quoteBytes } from '../language/quote.ts';
-import type { Draft, Recording } from '../language/session-recording.ts';
+import type { Draft, OtherWrites, Recording } from '../language/session-recording.ts';
 import { parseQuietly } from '../local-files.ts';
-import { draftLines, type RanCommand, type Situation, transferLine } from './recorded-lines.ts';
+import type { RanCommand, Situation } from './ran-commands.ts';
+import { draftOf, transferLine } from './recorded-lines.ts';
 import { callReplyOf } from './recorded-replies.ts';
 
 /** Limits of a record. After them, `record` drops further commands, and a session forgets its older half. */
 const MAX_COMMANDS = 10_000;
 const MAX_CHARACTERS = 16 * 1024 * 1024;
+/** Further keys count as those of another client. */
+const MAX_OWN_KEYS = 100_000;
 /** Of more sessions, the oldest is forgotten. Its program has usually been killed. */
 const MAX_SESSIONS = 16;
 
@@ -67,6 +71,9 @@ export class Recorder {
   #recording: { readonly path: string; readonly take: Take } | null = null;
   /** A session that is half full has a second take, which replaces the first one at the limit. */
   readonly #sessions = new Map<string, readonly Take[]>();
+  /** By key, the number of writes that the record has. The cluster counts the writes of all clients. */
+  readonly #ownWrites = new Map<string, number>();
+  #isWatching = false;
   #situations = 0;
 
   /** @param config absent if a script cannot have the settings of this cluster */
@@ -82,6 +89,7 @@ export class Recorder {
   /** @param context has the seed and the variables with which the script begins */
   start(path: string, context: ExecutionContext): void {
     this.#recording = { path, take: this.#newTake(context) };
+    this.#watchWrites();
   }
 
   /** Returns the recording so far, or null if none is running. */
@@ -90,11 +98,9 @@ export class Recorder {
     return recording && { path: recording.path, draft: this.#draftOf(recording.take) };
   }
 
-  /** Stops the recording. Returns null if none was running. */
-  stop(): ReturnType<Recorder['soFar']> {
-    const recording = this.soFar();
+  stop(): void {
     this.#recording = null;
-    return recording;
+    this.#watchWrites();
   }
 
   /** Begins to record a session, unless that has begun already. */
@@ -103,10 +109,38 @@ export class Recorder {
     this.#sessions.set(name, [this.#newTake(this.#context())]);
     const [oldest = name] = [...this.#sessions.keys()].filter(other => other !== OWN_SESSION);
     if (this.#sessions.size > MAX_SESSIONS) this.#sessions.delete(oldest);
+    this.#watchWrites();
   }
 
   closeSession(name: string): void {
     this.#sessions.delete(name);
+    this.#watchWrites();
+  }
+
+  #watchWrites(): void {
+    const isNeeded = this.#recording !== null || this.#sessions.size > 0;
+    if (isNeeded === this.#isWatching) return;
+    this.#isWatching = isNeeded;
+    this.#ownWrites.clear();
+    this.#context().control.clients.watchWrites?.(isNeeded);
+  }
+
+  /** Call this for each recorded key command. @param words the command name first */
+  claim(words: readonly string[]): void {
+    if (!this.#isWatching || this.#ownWrites.size >= MAX_OWN_KEYS) return;
+    for (const key of keysTouchedBy(words).written)
+      this.#ownWrites.set(key, (this.#ownWrites.get(key) ?? 0) + 1);
+  }
+
+  /** Finds the keys among `asked` that unrecorded commands have written. */
+  async otherWrites(asked: readonly string[]): Promise<OtherWrites> {
+    const keys = [...new Set([...asked, UNNAMED_KEYS])];
+    const counts = this.#isWatching ? await this.#context().control.clients.writesOf?.(keys) : undefined;
+    const written = keys.filter((key, at) => (counts?.[at] ?? 0) > (this.#ownWrites.get(key) ?? 0));
+    return {
+      keys: written.filter(key => key !== UNNAMED_KEYS),
+      hasMore: counts === null || written.includes(UNNAMED_KEYS),
+    };
   }
 
   /** Returns the session so far; null: it is not recorded. */
@@ -115,16 +149,20 @@ export class Recorder {
     return take === undefined ? null : this.#draftOf(take);
   }
 
-  /** Call this before a command runs. Returns null if the command is not recorded. */
-  begin(action: Action): CommandRecord | null {
+  /**
+   * Call this before a command runs. Returns null if the command is not recorded.
+   *
+   * @param typed the line, if it means the same in a script
+   */
+  begin(action: Action, typed?: string): CommandRecord | null {
     if ((this.#recording === null && this.#sessions.size === 0) || !isRecorded(action)) return null;
     const takes = this.#takesWithRoom();
-    const command: RanCommand = { action, start: this.#situation(), end: null, call: null };
+    const command: RanCommand = { action, typed, start: this.#situation(), end: null, call: null };
     const count = (text: string): void => {
       for (const take of takes) take.characters += text.length;
     };
     for (const take of takes) take.commands.push(command);
-    count(print(action));
+    count(typed ?? print(action));
     return {
       called: call => {
         command.call = { ...callReplyOf(call), end: this.#situation() };
@@ -157,6 +195,7 @@ export class Recorder {
   #situation(): Situation {
     const { control, now } = this.#context();
     const status = control.status();
+    const faults = activeFaultsOf(status);
     return {
       atMs: now(),
       number: this.#situations++,
@@ -164,8 +203,8 @@ export class Recorder {
       term: status.nodes[status.leader ?? -1]?.raft?.term ?? status.term,
       outsiders: outsidersOf(status),
       speed: status.speed ?? 1,
-      hasFaults: activeFaultsOf(status).size > 0,
-      hasLoss: status.links.some(({ faults: { drop } }) => drop > 0 && drop < 1),
+      hasFaults: faults.size > 0,
+      hasLinkFaults: faultsOf(faults, 'links').length > 0,
     };
   }
 
@@ -183,17 +222,15 @@ export class Recorder {
     };
   }
 
-  #draftOf({ header, seed, start, hadKeys, commands, missing }: Take): Draft {
+  #draftOf(take: Take): Draft {
     const { chosen, anyMessage } = this.#context();
     const config = this.#config ?? DEFAULT_CONFIG;
-    const lines = draftLines({ start, hadKeys, commands, chosen, anyMessage, config });
+    const { seed, hadKeys, missing } = take;
     return {
       seed,
-      lines: [...header.map(text => ({ text, role: 'command' }) as const), ...lines],
+      hadKeys,
       missing,
-      hasChance: commands.some(
-        ({ start, call }) => start.hasLoss || (call?.outcome === 'unknown' && call.mayWrite),
-      ),
+      ...draftOf({ ...take, end: this.#situation(), chosen, anyMessage, config }),
     };
   }
 }

@@ -10,9 +10,11 @@ import { NewBugs } from '../../../contract/status/new-bugs.ts';
 import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { ClientsStatus } from '../../control/clients/client-api.ts';
 import type { ClusterHandle, CommandResult, OwnedSource } from '../../control/handle.ts';
+import { withoutTry } from '../language/command-table.ts';
 import { isOfHistory } from '../language/condition.ts';
 import { textsIn } from '../language/word.ts';
 import type { WorkloadCounts } from '../language/workload.ts';
+import { beginRequest, processClockMs } from '../owner-requests.ts';
 import { type BlindCheck, BlindChecks, isHistoryCheck } from './blind-checks.ts';
 import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.ts';
 import { IdleDisks } from './idle-disks.ts';
@@ -33,6 +35,8 @@ export interface RunOptions
   > {
   /** Replaces the initial seed of the script. */
   readonly seed?: number | undefined;
+  /** Called at the moment from which the steps and the proofs count. */
+  readonly onStart?: () => void;
   /** Called after each fault and each repair, with the cluster at that moment. */
   readonly onFault?: ((step: ScriptStep, status: ClusterStatus) => void) | undefined;
   /** Called when a call that `start` has left open gets its outcome. */
@@ -138,14 +142,22 @@ async function runWithClients(
   const ofSteps = new StepNotes(script);
   const faults: LoggedFault[] = [];
   let currentLine = 0;
-  // The cluster counts elections from the first line that reaches it, and `wait` does not reach it.
-  if (commandsIn(script.statements).some(({ action }) => textsIn(action).includes('elections')))
-    await direct('');
+  const tracksFates = commandsIn(script.statements).some(
+    ({ action }) => 'condition' in withoutTry(action) && textsIn(action).includes('fate'),
+  );
+  const { now = () => performance.now() } = options;
+  // The first request takes longest, so it comes before the clock of the script starts.
+  await direct('');
+  const startedAtMs = now();
+  const begun = direct(beginRequest({ sentAtMs: processClockMs(), tracksFates }));
+  options.onStart?.();
+  await begun;
   const report = await runScript(script, {
+    startedAtMs,
     execute: command => around(currentLine, () => execute(withSeed(command))),
     sleep: options.sleep ?? sleep,
     signal: options.signal,
-    now: options.now ?? (() => performance.now()),
+    now,
     onBegin: line => {
       currentLine = line;
       return options.onBegin?.(line);

@@ -18,6 +18,8 @@ export interface ScriptContext {
   readonly sleep: (ms: number) => Promise<void>;
   /** Returns milliseconds of a monotonic clock. */
   readonly now: () => number;
+  /** The time of that clock from which the steps count. Default: now. */
+  readonly startedAtMs?: number;
   /** Called before each command with its line number in the file. The command waits for the returned promise. */
   readonly onBegin?: (line: number) => void | Promise<void>;
   /** Gets each `say`, or in a script without one each comment, with its names filled in. The script waits for the returned promise. */
@@ -100,7 +102,7 @@ class ScriptRun {
     this.#context = context;
     this.#captions =
       isLesson(statements) || context.onCaption === undefined ? null : commentsOf(source).byLine;
-    this.#startedAt = context.now();
+    this.#startedAt = context.startedAtMs ?? context.now();
   }
 
   elapsedMs(): number {

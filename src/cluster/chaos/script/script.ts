@@ -186,7 +186,7 @@ class ScriptParser {
     else if (reader.keyword('repeat')) this.#openRepeat(reader, line);
     else if (reader.keyword('end')) this.#closeRepeat(reader);
     else if (reader.peekIs('seed') && this.#isHeader()) this.#readSeed(tokens, source);
-    else if (reader.keyword('at')) this.#readAt(reader, tokens, source);
+    else if (reader.keyword('at')) this.#readAt(reader, source);
     else {
       this.#checkScriptWord(reader);
       this.#add(tokens, source, null);
@@ -232,7 +232,9 @@ class ScriptParser {
   #readSetting(reader: ArgumentReader, line: number): void {
     if (!this.#isHeader()) reader.fail(0, 'config before the first command', 'config');
     const key = reader.text('a key of the config file').replace(/:$/, '');
-    const value = reader.text('a value');
+    // The config's parser judges the unit.
+    const value =
+      reader.peekText(1) === null ? reader.text('a value') : reader.quantity('a value', () => true).text;
     reader.end();
     this.#settings.push({ line, key, value });
   }
@@ -267,7 +269,7 @@ class ScriptParser {
     this.#blocks.at(-1)?.body.push({ kind: 'repeat', line: repeatLine, times, body });
   }
 
-  #readAt(reader: ArgumentReader, tokens: readonly Token[], source: SourceLine): void {
+  #readAt(reader: ArgumentReader, source: SourceLine): void {
     const place = reader.peek()?.start ?? 0;
     const atMs = reader.durationMs();
     const block = this.#blocks.at(-1);
@@ -277,7 +279,7 @@ class ScriptParser {
     }
     if (block !== undefined) block.lastAtMs = atMs;
     if (reader.atEnd) reader.failHere('a command');
-    this.#add(tokens.slice(2), source, atMs);
+    this.#add(reader.rest, source, atMs);
   }
 
   /** A name counts even if the rest of its line is wrong, so that one mistake causes one error. */

@@ -142,7 +142,7 @@ export class StepNotes {
   #followChecks({ line, action }: ScriptStep): void {
     const stored = action.kind === 'let' ? action.value : null;
     const looked = 'condition' in action ? action.condition : stored;
-    if (looked?.kind !== 'reply' && looked?.kind !== 'messages') return;
+    if (looked?.kind !== 'reply' && looked?.kind !== 'messages' && looked?.kind !== 'fate') return;
     if (looked.client === null && this.#failedChange !== null)
       this.#remarks.set(
         line,

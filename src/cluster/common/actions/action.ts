@@ -182,10 +182,15 @@ export interface Actions {
   readonly debug: Does<OnNode & { readonly variable: string }, unknown>;
   /**
    * Runs one command for the operator, past the gateway and its faults. Null: on the leader. `args` starts with the command name and
-   * uses latin1 strings. `isWhole` asks for a `reply` that is not truncated.
+   * uses latin1 strings. `isWhole` asks for a `reply` that is not truncated. `isStale` reads the node's own copy.
    */
   readonly kv: Does<
-    { readonly node: NodeSelector; readonly args: readonly string[]; readonly isWhole?: true },
+    {
+      readonly node: NodeSelector;
+      readonly args: readonly string[];
+      readonly isWhole?: true;
+      readonly isStale?: true;
+    },
     KvResult
   >;
   /** Uses the connection `id` to the gateway of a node, as an ordinary client. Null: the leader. */

@@ -33,13 +33,15 @@ const shortened = (text: string): string => shorten(text, MAX_COMMAND_CHARACTERS
 export const commandText = ({ isTry, line, failure }: CommandDetail): string =>
   shortened(`${isTry ? 'try ' : ''}${line}${failure === null ? '' : ` — ${failure}`}`);
 
-/** Like `commandText`, for a page that may hide the `let` of a name: `isolate $old ($old = 2)`. */
-export function explainedCommandText(detail: CommandDetail): string {
-  const numbers = Object.entries(detail.numbers ?? {}).map(([name, value]) => `$${name} = ${value}`);
-  return commandText(
-    numbers.length === 0 ? detail : { ...detail, line: `${detail.line} (${numbers.join(', ')})` },
-  );
+/** Says what the names of a line have stood for: `isolate $old ($old = 2)`. */
+export function withNumbers(line: string, numbers: Readonly<Record<string, number>> = {}): string {
+  const named = Object.entries(numbers).map(([name, value]) => `$${name} = ${value}`);
+  return named.length === 0 ? line : `${line} (${named.join(', ')})`;
 }
+
+/** Like `commandText`, for a page that may hide the `let` of a name. */
+export const explainedCommandText = (detail: CommandDetail): string =>
+  commandText({ ...detail, line: withNumbers(detail.line, detail.numbers) });
 
 const listed = (label: string, nodes: readonly number[]): string =>
   nodes.length === 0 ? '' : `, ${label} ${nodes.join(' ')}`;

@@ -14,8 +14,9 @@ import { CallRecorder } from './call-recorder.ts';
 import type { ClientsStatus, ConnectedClient } from './client-api.ts';
 import type { ClientsControl } from './clients-control.ts';
 import { FaultList, type FaultListOptions } from './fault-list.ts';
-import type { CallReport, NodeClients, SharedClientFault } from './node-clients.ts';
+import type { CallReport, NodeClients } from './node-clients.ts';
 import { type CallLife, RecentCalls, type RecentList } from './recent-calls.ts';
+import { WriteCounts } from './write-counts.ts';
 
 export interface RunningGateway {
   readonly isPaused: boolean;
@@ -46,6 +47,7 @@ const MARK_LIMIT_MS = 30_000;
 export class ClientBoard implements ClientsControl {
   readonly faults: FaultList;
   readonly recorder: CallRecorder;
+  readonly writes = new WriteCounts();
   readonly #gateways: ClientBoardOptions['gateways'];
   readonly #checkNode: (node: number) => void;
   readonly #emit: ClientBoardOptions['emit'];
@@ -129,8 +131,21 @@ export class ClientBoard implements ClientsControl {
   }
 
   /** Initial client settings for a node that starts. */
-  get forNewNode(): { readonly clientFaults: readonly SharedClientFault[]; readonly recordsCalls: boolean } {
-    return { clientFaults: this.faults.shared, recordsCalls: this.recorder.isOn || this.#recent.isOn };
+  get forNewNode() {
+    const recordsCalls = this.recorder.isOn || this.#recent.isOn;
+    return { clientFaults: this.faults.shared, recordsCalls, writeCounts: this.writes.shared };
+  }
+
+  watchWrites(isOn: boolean): void {
+    this.writes.watch('', isOn);
+  }
+
+  async writesOf(keys: readonly string[]): Promise<readonly number[] | null> {
+    return this.writes.of(keys);
+  }
+
+  countWrite(words: readonly string[]): void {
+    this.writes.count(words);
   }
 
   async recent(count: number): Promise<RecentList> {

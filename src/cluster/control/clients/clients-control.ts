@@ -23,6 +23,12 @@ export interface ClientsControl {
   record(): Promise<void>;
   /** @throws ControlError `refused` if no calls are being recorded */
   calls(): Promise<readonly RecordedEvent[]>;
+  /** Starts or stops counting the writes of each key. */
+  watchWrites?(isOn: boolean): void;
+  /** Returns the number of writes for each key; null: a host has not counted them. */
+  writesOf?(keys: readonly string[]): Promise<readonly number[] | null>;
+  /** Counts a command of the library or of the command language. The gateways count those of Redis clients. */
+  countWrite?(words: readonly string[]): void;
   /** Returns calls of the last minutes. Recording starts with the first request. Absent if several hosts would have to reply. */
   recent?(count: number): Promise<RecentList>;
   /** Returns null if the call is not known (any more). */

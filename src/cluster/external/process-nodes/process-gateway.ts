@@ -142,9 +142,10 @@ export class ProcessGateway {
     const counts = new CountingEngine(engine);
     const generation = ++this.#lastGeneration * MAX_NODES + node;
     const gateway = new Gateway(this.#gatewayOptions(generation), counts, this.#options.admin);
-    const { clientFaults, recordsCalls } = board.forNewNode;
+    const { clientFaults, recordsCalls, writeCounts } = board.forNewNode;
     gateway.clients.setClientFaults(clientFaults);
     gateway.clients.recordCalls(recordsCalls);
+    gateway.clients.countWritesIn(writeCounts);
     const kv = new KvCalls(operator, this.#sizes());
     this.#open = {
       gateway,

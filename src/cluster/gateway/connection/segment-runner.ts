@@ -184,6 +184,7 @@ export class SegmentRunner {
       }
       this.#unanswered++;
       if (tap.isOpen) tap.show(state, args);
+      if (state.observer === null) calls.writes?.count(args);
       args = watch?.faults.takeSubstitute() ?? args;
       const reads = cachedReadsOf(state, args, this.#services.table);
       const queued = segment.commands.length;

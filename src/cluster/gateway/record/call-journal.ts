@@ -10,6 +10,7 @@
 import { hasSecretArguments } from '../../../base/text/secret-commands.ts';
 import type { CallHold, RecordedCall, RecordedConnection } from '../../../contract/calls/recorded-call.ts';
 import type { CallEnding, CallReport } from '../../control/clients/node-clients.ts';
+import type { WriteCounts } from '../../control/clients/write-counts.ts';
 
 export type ReportCalls = (reports: readonly CallReport[]) => void;
 
@@ -35,6 +36,8 @@ export const withoutSecrets = (args: readonly string[]): readonly string[] =>
   hasSecretArguments(args) ? args.slice(0, 1) : args;
 
 export class CallJournal {
+  /** Counts the writes of Redis clients for `export` and `record`. */
+  writes: WriteCounts | null = null;
   #isOn = false;
   #wholeLeft = 0;
   readonly #node: number;

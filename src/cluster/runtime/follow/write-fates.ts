@@ -27,6 +27,8 @@ const MAX_WRITES = 200;
 const FIRST_QUERY_MS = 10;
 /** The pause between two queries doubles up to this time. */
 const LONGEST_PAUSE_MS = 250;
+/** One round shows that a write can reach no further leader, and the next one finds the end of the log. */
+const ROUNDS_TO_DECIDE = 2;
 /** The queries stop if nobody has sent a write or read the fates for this long. */
 const WATCHED_MS = 30 * 60_000;
 
@@ -53,6 +55,8 @@ export class WriteFates {
   #pauseMs = FIRST_QUERY_MS;
   #cancelQuery: (() => void) | null = null;
   #isAsking = false;
+  /** A round of queries begins only after the previous one has ended. */
+  #round = Promise.resolve();
   #isDisposed = false;
 
   constructor(parts: WriteFatesParts) {
@@ -63,6 +67,21 @@ export class WriteFates {
     this.#watchedUntilMs = this.#parts.now() + WATCHED_MS;
     if (this.#cancelQuery === null) this.#askLater();
     return this.#writes.map(({ id, record, waitingLine }) => ({ fate: { id, ...record.fate }, waitingLine }));
+  }
+
+  /** Like `list`, but asks the nodes first. */
+  async listFresh(): Promise<readonly ListedFate[]> {
+    for (let round = 0; round < ROUNDS_TO_DECIDE; round++) await this.#askInTurn();
+    return this.list();
+  }
+
+  #askInTurn(): Promise<void> {
+    this.#round = this.#round.then(() => this.#askAbout(this.#open));
+    return this.#round;
+  }
+
+  get #open(): readonly WriteRecord[] {
+    return this.#writes.map(({ record }) => record).filter(({ fate }) => !isFinal(fate));
   }
 
   /**
@@ -141,12 +160,11 @@ export class WriteFates {
 
   async #ask(): Promise<void> {
     this.#cancelQuery = null;
-    const open = this.#writes.map(({ record }) => record).filter(({ fate }) => !isFinal(fate));
-    if (open.length === 0 || this.#parts.now() > this.#watchedUntilMs) return;
+    if (this.#open.length === 0 || this.#parts.now() > this.#watchedUntilMs) return;
     this.#pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * this.#pauseMs);
     this.#isAsking = true;
     try {
-      await this.#askAbout(open);
+      await this.#askInTurn();
     } finally {
       this.#isAsking = false;
     }

@@ -37,6 +37,10 @@ export function byId(id: string): HTMLElement {
 /** Isolates a sentence that may run from right to left, so that it does not reorder the text around it. */
 export const foreignText = (text: string): HTMLElement => html('bdi', { dir: directionOf(text) }, text);
 
-/** Keeps the words of a command or a reply in their order, whatever their direction. */
+/** Keeps the words of a command or a reply in their order, whatever their direction, and keeps its spaces. */
 export const orderedWords = (text: string): HTMLElement =>
-  html('bdi', { dir: 'ltr' }, ...isolateWords<Child>(text, String, word => html('bdi', {}, word)));
+  html(
+    'bdi',
+    { dir: 'ltr', class: 'verbatim' },
+    ...isolateWords<Child>(text, String, word => html('bdi', {}, word)),
+  );

@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LOCAL_CONFIG } from '../../../../src/cluster/library/local-config.ts';
-import { exported, simulated, typing } from './sessions.ts';
+import { exported, simulated, type Terminal, typing } from './sessions.ts';
 
 test('replies become expectations, elections become waits, and the killed node is the one that revives', async () => {
   let [killed, winner]: (number | null)[] = [];
@@ -15,17 +15,17 @@ test('replies become expectations, elections become waits, and the killed node i
   });
   const lines = [
     'put city Lisbon',
-    `kill ${killed}`,
+    'kill leader',
     `wait until leader is not ${killed}`,
     `transfer ${winner}`,
     'get city',
     'expect reply is Lisbon',
-    'try redis lpop city',
+    'try lpop city',
     'expect reply is error WRONGTYPE',
     `revive ${killed}`,
   ];
   assert.match(script, lines.join('\n'));
-  assert.match(summary ?? '', /^\d expectations, 0 left as comments$/);
+  assert.match(summary ?? '', /^\d expectations, 0 left as comments, simulated with 32 seeds$/);
   assert.is((await simulated(script, 1)).verdict, 'PASS');
   assert.is((await simulated(script.replace('put city Lisbon', 'put city Porto'), 1)).verdict, 'FAIL');
 });
@@ -51,7 +51,7 @@ test('the script has the nodes, the settings and the matrix', async () => {
 
 test('a reply that depends on earlier keys, on timing or on chance becomes a comment with that reason', async () => {
   const { script, summary } = await exported(async ({ type, aside }) => {
-    await aside('put old 1');
+    for (const line of ['put old 1', 'wait 1s']) await aside(line);
     for (const line of [
       'get old',
       'expect value of old is 1',
@@ -59,6 +59,7 @@ test('a reply that depends on earlier keys, on timing or on chance becomes a com
       'ttl a',
       'sadd s x y',
       'spop s',
+      'xadd log * a 1',
     ])
       await type(line);
   });
@@ -67,9 +68,162 @@ test('a reply that depends on earlier keys, on timing or on chance becomes a com
     '# depends on earlier keys, or on another client',
     '# depends on timing',
     '# depends on chance',
+    '# depends on timing',
   ]);
-  assert.match(summary ?? '', '4 left as comments');
+  assert.match(summary ?? '', '5 left as comments');
   assert.is((await simulated(script, 1)).verdict, 'PASS');
+});
+
+/** Returns the lines after the header. */
+const bodyOf = (script: string): readonly string[] =>
+  script
+    .trimEnd()
+    .split(/^seed \d+\n/m)[1]
+    ?.split('\n') ?? [];
+
+test('a changed write of any type fails the script, although nobody has read its key', async () => {
+  const writes = [
+    'put a old',
+    'rpush l x old',
+    'hset h f old',
+    'sadd s old',
+    'zadd z 1 old',
+    'xadd x * f old',
+    'mset m 1 n old',
+  ];
+  const inTransaction = ['as ann multi', 'as ann set t old', 'as ann exec'];
+  const { script } = await exported(typing(...writes, ...inTransaction, 'put gone 1', 'del gone'));
+  assert.is(bodyOf(script).at(-1), 'expect converged within 10s');
+  assert.is((await simulated(script, 1)).verdict, 'PASS');
+  for (const line of [...writes, 'as ann set t old'])
+    assert.is((await simulated(script.replace(line, line.replace('old', 'new')), 1)).verdict, 'FAIL', line);
+  assert.match(script, 'expect value of gone is missing');
+});
+
+test('many keys and large values get a sample that has their last writes', async () => {
+  const many = Array.from({ length: 300 }, (_, at) => `v${at}`);
+  const large = ['rpush l', 'sadd s', 'hset h'].map(start => `${start} ${many.join(' ')}`);
+  const lastWrites = ['rpush l last', 'sadd s last', 'hset h f last', 'append text last'];
+  const { script } = await exported(
+    typing(`mset ${many.join(' ')}`, ...large, `put text ${'x'.repeat(5_000)}`, ...lastWrites),
+  );
+  assert.match(script, '# A sample of 50 of the 154 written keys follows.');
+  assert.ok(script.slice(script.indexOf('# A sample')).length < 3_000, script);
+  for (const line of lastWrites)
+    assert.is((await simulated(script.replace(line, line.replace('last', 'lost')), 1)).verdict, 'FAIL', line);
+});
+
+test('without a majority, the script checks the copy of a running node, and expects no convergence', async () => {
+  const { script } = await exported(typing('put a old', 'rpush l old', 'kill followers'));
+  assert.not.match(script, 'converged');
+  assert.is((await simulated(script, 1)).verdict, 'PASS');
+  for (const start of ['put a', 'rpush l'])
+    assert.is((await simulated(script.replace(`${start} old`, `${start} new`), 1)).verdict, 'FAIL');
+});
+
+test('no line judges a key that another client has written, even at a node that is dead by now', async () => {
+  const { script, summary } = await exported(async ({ type, redisCli }) => {
+    for (const line of ['put cart 1', 'put own 1', 'put read 1']) await type(line);
+    for (const words of [
+      ['incr', 'cart'],
+      ['get', 'read'],
+      ['set', 'new', '1'],
+    ])
+      await redisCli(...words);
+    for (const line of ['kill leader', 'get cart', 'expect reply is 1', 'get new', 'get own'])
+      await type(line);
+    assert.is((await type('expect linearizable')).kind, 'done');
+  });
+  assert.not.match(summary ?? '', 'failing');
+  assert.match(script, /^# Another client has written these keys, .*: cart, new$/m);
+  assert.equal(script.match(/^expect (?:value|reply).*/gm), [
+    'expect reply is 1',
+    'expect value of own is 1',
+    'expect value of read is 1',
+  ]);
+});
+
+test('a line at another host counts as another client', async () => {
+  const { script } = await exported(async ({ type, aside }) => {
+    await type('put a 1');
+    await aside('put a 2');
+    await type('get a');
+  });
+  assert.match(script, /^# Another client has written these keys, .*: a$/m);
+});
+
+test('another client that writes keys without naming them causes no accusation', async () => {
+  for (const words of [['flushall'], ['eval', "redis.call('set', 'a', '2')", '0']]) {
+    const { script } = await exported(async ({ type, redisCli }) => {
+      await type('put a 1');
+      await redisCli(...words);
+      await type('get a');
+    });
+    assert.not.match(script, 'has failed');
+    assert.match(script, 'Another client may have written further keys');
+    assert.is((await simulated(script, 1)).verdict, 'PASS');
+  }
+});
+
+test('the script has the lines as they were typed, one wait for an election, and no idle pause', async () => {
+  const { script } = await exported(
+    typing(
+      'SET a 1 EX 100',
+      'wait 3s',
+      'let old = leader',
+      'kill $old',
+      'wait 2s',
+      'wait until leader is not $old',
+      'wait 1s',
+      'redis lpush l x  # a job',
+    ),
+  );
+  assert.equal(bodyOf(script).slice(1, 6), [
+    'SET a 1 EX 100',
+    'let old = leader',
+    'kill $old',
+    'wait until leader is not $old',
+    'lpush l x',
+  ]);
+});
+
+test('a pause stays if a reply needs it', async () => {
+  const { script } = await exported(
+    typing('wait 1s', 'set a 1 px 300', 'wait 500ms', 'get a', 'wait 1s', 'get a'),
+  );
+  assert.equal(script.match(/^wait .*/gm), ['wait 500ms']);
+});
+
+const inStoppedTime =
+  (steps: number, ...later: readonly string[]) =>
+  async ({ type }: Terminal): Promise<void> => {
+    for (const line of ['transfer 0', 'speed 0']) await type(line);
+    const write = type('set greeting bye');
+    for (let step = 0; step < steps; step++) await type('step event');
+    for (const line of later) await type(line);
+    await write;
+  };
+
+test('steps that have only shown a write leave the script', async () => {
+  const { script } = await exported(inStoppedTime(3, 'resume all'));
+  assert.equal(
+    bodyOf(script).filter(line => !line.startsWith('transfer')),
+    ['set greeting bye', 'expect value of greeting is bye', 'expect converged within 10s'],
+  );
+});
+
+test('a fault in stopped time keeps its moment', async () => {
+  const { script } = await exported(inStoppedTime(1, 'kill 0', 'resume all', 'wait 3s', 'get greeting'));
+  assert.match(script, /^speed 0.*\n.*start set greeting bye\nstep event\nkill 0\n/m);
+  assert.is((await simulated(script, 1)).verdict, 'PASS');
+});
+
+test('a refusal in the minority stays an expectation, and a refused fault leaves the script', async () => {
+  const { script } = await exported(
+    typing('put a 1', 'transfer 0', 'isolate 0', 'via 0 get a', 'revive 1', 'try revive 2'),
+  );
+  assert.match(script, 'try via 0 get a\nexpect reply is error\n');
+  assert.not.match(script, 'revive');
 });
 
 test('a stale read stays an expectation that fails', async () => {

@@ -37,7 +37,7 @@ const stateOf = (status: ClusterStatus) => [status.leader, [...activeFaultsOf(st
 test('the same nodes lead, and the same nodes have the faults', async () => {
   const { text, state } = await withVirtualCluster({ nodes: 5 }, async cluster => {
     for (const line of SESSION) assert.is((await cluster.execute(line, 'tui')).kind, 'done', line);
-    const stopped = await cluster.execute('record stop');
+    const stopped = await cluster.execute('record stop', 'tui');
     assert.ok(stopped.kind === 'done');
     return { text: (stopped.data as Recording).script, state: stateOf(await cluster.status()) };
   });
@@ -78,7 +78,14 @@ test('the script of a user’s program goes on after each refused transfer', asy
   assert.equal(script.match(/^.*transfer.*/gm), ['try transfer 0', 'try transfer 1']);
 });
 
-const draftOf = (...lines: Draft['lines']): Draft => ({ seed: 1, lines, missing: null, hasChance: false });
+const draftOf = (...lines: Draft['lines']): Draft => ({
+  seed: 1,
+  lines,
+  written: [],
+  hadKeys: false,
+  missing: null,
+  hasChance: false,
+});
 
 const trialOf = ({ lines }: Draft, each: Partial<LineTrial>): Trial => ({
   runs: 8,

@@ -1,9 +1,7 @@
 /** Plays sessions of the terminal UI in the simulator, and exports them. */
 import { createInterpreter } from '../../../../src/cluster/chaos/interpreter.ts';
-import type { Recording } from '../../../../src/cluster/chaos/language/session-recording.ts';
-import { withHistoryCheck } from '../../../../src/cluster/chaos/script/finish-recording.ts';
+import type { Draft, Recording } from '../../../../src/cluster/chaos/language/session-recording.ts';
 import { recordingOf } from '../../../../src/cluster/chaos/script/recorded-script.ts';
-import { OWN_SESSION } from '../../../../src/cluster/chaos/script/recorder.ts';
 import { runOnCluster, type ScriptOutcome } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { scriptOfText } from '../../../../src/cluster/chaos/script/script-of-text.ts';
 import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
@@ -15,8 +13,10 @@ import { tryDraft } from '../../../../src/sim/cluster/try-draft.ts';
 
 export interface Terminal {
   readonly type: (line: string) => Promise<CommandResult>;
-  /** Runs a line that the record of the session does not get, as a Redis client would. */
+  /** Runs a line that the record of the session does not get. */
   readonly aside: (line: string) => Promise<CommandResult>;
+  /** Sends a command over a TCP connection to a running node, as redis-cli does. Resolves with whether it has succeeded. */
+  readonly redisCli: (...words: readonly string[]) => Promise<boolean>;
   readonly status: () => ClusterStatus;
 }
 
@@ -24,21 +24,36 @@ export async function exported(
   play: (terminal: Terminal) => Promise<void>,
   { nodes = 3, seed = 77, config = LOCAL_CONFIG } = {},
 ): Promise<Recording> {
-  const draft = await withSimulatedCluster(
-    { plan: scriptPlan({ nodes, config }, seed) },
-    async ({ machine, handle }) => {
-      const { control, time } = machine;
-      const interpreter = createInterpreter(control, { config, now: time.now, sleep: time.sleep });
-      const type = (line: string) => interpreter.execute(line, 'tui');
-      await play({ type, aside: line => handle.execute(line, 'script'), status: () => control.status() });
-      const session = interpreter.recorder.session(OWN_SESSION);
-      await interpreter.close();
-      return session;
-    },
-  );
-  if (draft === null) throw new Error('the session was not recorded');
-  const checked = withHistoryCheck(draft, false);
-  return recordingOf('', checked, await tryDraft(checked, scriptWorkloadOf));
+  const drafts: Draft[] = [];
+  await withSimulatedCluster({ plan: scriptPlan({ nodes, config }, seed) }, async ({ machine, handle }) => {
+    const { control, time } = machine;
+    const interpreter = createInterpreter(control, {
+      config,
+      now: time.now,
+      sleep: time.sleep,
+      openWorkload: async () => scriptWorkloadOf(machine, seed),
+      // One thread cannot run a simulation inside another one.
+      tryDraft: async draft => {
+        drafts.push(draft);
+        return { runs: 0, lines: [] };
+      },
+    });
+    const type = (line: string) => interpreter.execute(line, 'tui');
+    const redisCli = async (...words: readonly string[]): Promise<boolean> => {
+      const { leader, nodes: all } = control.status();
+      const connection = await machine.connect(leader ?? all.findIndex(({ state }) => state === 'up'), 3_000);
+      const reply = await connection?.command(words).catch(() => null);
+      connection?.close();
+      return reply != null && reply.kind !== 'error';
+    };
+    const aside = (line: string) => handle.execute(line, 'script');
+    await play({ type, aside, redisCli, status: () => control.status() });
+    const { kind, text } = await type('export session.chaos');
+    await interpreter.close();
+    if (kind !== 'done') throw new Error(text);
+  });
+  const [draft] = drafts as [Draft];
+  return recordingOf('', draft, await tryDraft(draft, scriptWorkloadOf));
 }
 
 export const typing =

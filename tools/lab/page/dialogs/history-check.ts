@@ -8,7 +8,7 @@
 import { plainCount } from '../../../../src/base/text/count.ts';
 import { foreignText, html, orderedWords } from '../../../../src/explain/page/viewer/elements.ts';
 import type { Operation } from '../../../../src/harness/check.ts';
-import { intervalsOf, operationText } from '../../../../src/harness/history/picture.ts';
+import { intervalsOf, operationTexts } from '../../../../src/harness/history/picture.ts';
 import type { Checked, CheckedKey } from '../../session/check-text.ts';
 import type { StageReply } from '../../session/stage.ts';
 import { historyFigure, idOf } from '../panel/history-figure.ts';
@@ -150,6 +150,7 @@ function timeline(
 ): HTMLElement {
   const clients = [...new Set(all.map(({ client }) => client))];
   const { intervals, events } = intervalsOf(all);
+  const operationText = operationTexts(all);
   const marked = new Set(proof.map(idOf));
   const named = new Set(blamed.map(idOf));
   const names = new Map(
@@ -170,7 +171,7 @@ function timeline(
         class: named.has(idOf(operation)) ? 'marked blamed' : marked.has(idOf(operation)) ? 'marked' : '',
         title: text,
       },
-      foreignText(text),
+      orderedWords(text),
     );
     bar.style.left = `${place(from)}%`;
     bar.style.width = `${place(Math.min(to, events) + 0.8) - place(from)}%`;

@@ -6,7 +6,7 @@
 
 import { foreignText, html, orderedWords } from '../../../../src/explain/page/viewer/elements.ts';
 import type { Operation } from '../../../../src/harness/check.ts';
-import { intervalsOf, operationText } from '../../../../src/harness/history/picture.ts';
+import { intervalsOf, operationTexts } from '../../../../src/harness/history/picture.ts';
 
 const MAX_ROWS = 40;
 
@@ -25,6 +25,7 @@ export function historyFigure(
   const marked = new Set(blamed.map(idOf));
   const shown = operations.slice(-MAX_ROWS);
   const { intervals, events } = intervalsOf(shown);
+  const operationText = operationTexts(shown);
   const share = (rank: number): number => (events <= 1 ? 0 : (100 * rank) / (events - 1));
   const rows = shown.map((operation, at) => {
     const { from = 0, to = 0 } = intervals[at] ?? {};

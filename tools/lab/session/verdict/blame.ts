@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { shorten } from '../../../../src/base/text/shorten.ts';
 import type { Operation } from '../../../../src/harness/check.ts';
-import { operationText } from '../../../../src/harness/history/picture.ts';
+import { operationTexts, valueTexts } from '../../../../src/harness/history/picture.ts';
 import { contradictionIn } from '../../../../src/harness/linearizability/explain.ts';
 
 export interface Blame {
@@ -21,10 +20,9 @@ const MAX_CHECKS = 2_000;
 const nameOf = ({ client, clientName }: Operation): string => clientName ?? String(client);
 const endOf = ({ returnNs }: Operation): number => returnNs ?? Number.POSITIVE_INFINITY;
 
-function shown(value: unknown): string {
+function shown(value: unknown, among: readonly Operation[] = []): string {
   if (value === null || value === undefined) return 'nothing';
-  const text = typeof value === 'string' && /^\w+$/.test(value) ? value : JSON.stringify(value);
-  return shorten(text, MAX_VALUE);
+  return valueTexts(among, MAX_VALUE)(value).replace(/^"(\w+)"$/, '$1');
 }
 
 /** @param history all calls on the key of the proof */
@@ -37,7 +35,7 @@ export function blameOf(proof: readonly Operation[], history: readonly Operation
     countTooHigh(last, history) ??
     staleRead(last, answered, proof) ??
     wrongOrder(proof) ?? {
-      sentence: `No order of the calls explains the reply to client ${nameOf(last)}: ${operationText(last)}.`,
+      sentence: `No order of the calls explains the reply to client ${nameOf(last)}: ${operationTexts(proof)(last)}.`,
       calls: [last],
     }
   );
@@ -97,10 +95,10 @@ function staleRead(
   const who = newer.client === read.client ? 'it' : `client ${nameOf(newer)}`;
   const before =
     newer.op === 'get'
-      ? `had already read ${shown(newer.output)}`
-      : `had been told that ${shown(writtenBy(newer))} was stored`;
+      ? `had already read ${shown(newer.output, proof)}`
+      : `had been told that ${shown(writtenBy(newer), proof)} was stored`;
   return {
-    sentence: `Client ${nameOf(read)} read ${shown(read.output)} after ${who} ${before}.`,
+    sentence: `Client ${nameOf(read)} read ${shown(read.output, proof)} after ${who} ${before}.`,
     calls: [newer, read],
   };
 }
@@ -110,6 +108,7 @@ function wrongOrder(proof: readonly Operation[]): Blame | null {
   const reason = contradictionIn(proof, () => ++checks > MAX_CHECKS);
   if (typeof reason === 'string') return null;
   const { later, ended } = reason;
+  const operationText = operationTexts(proof);
   return {
     sentence: `Client ${nameOf(later)} got ${operationText(later)}, which fits only before ${operationText(ended)} of client ${nameOf(ended)}, but that call had already ended.`,
     calls: [ended, later],

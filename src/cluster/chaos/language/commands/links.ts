@@ -22,7 +22,7 @@ const readMs = (reader: ArgumentReader): number =>
   reader.durationMs({ bareUnitMs: 1, what: 'a time in milliseconds' });
 
 function readBandwidth(reader: ArgumentReader): number {
-  const { text, start } = reader.next(EXPECTED_BANDWIDTH);
+  const { text, start } = reader.quantity(EXPECTED_BANDWIDTH, rate => bandwidthOf(rate) !== null);
   return bandwidthOf(text) ?? reader.fail(start, EXPECTED_BANDWIDTH, text || '""');
 }
 

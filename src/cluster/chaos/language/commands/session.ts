@@ -95,7 +95,8 @@ const withStoppedTime = (seen: string, { control }: ExecutionContext): string =>
 
 /** The other conditions concern only the calls and the variables of the session. */
 const readsStatus = (condition: Condition): boolean =>
-  !isOfHistory(condition) && !['reply', 'messages', 'variable', 'latency'].includes(condition.kind);
+  !isOfHistory(condition) &&
+  !['reply', 'messages', 'variable', 'latency', 'throughput'].includes(condition.kind);
 
 /** Default timeout of `wait until`. */
 const DEFAULT_WITHIN_MS = 30_000;
@@ -359,6 +360,7 @@ export const SESSION_COMMANDS = {
     examples: ['let old = leader', 'let before = term'],
     change: 'nothing',
     parse: reader => {
+      reader.splitOperator();
       const name = readName(reader);
       reader.expectKeyword('=');
       return { kind: 'let', name, value: readLetValue(reader) };
@@ -420,7 +422,7 @@ export const SESSION_COMMANDS = {
   export: command<{ readonly kind: 'export'; readonly path: string }>({
     group: 'session',
     forms: {
-      FILE: 'Writes the session of the terminal UI so far as a script. Its replies become expectations.',
+      FILE: 'Writes the session of the terminal UI so far as a script. Its replies and final values become expectations.',
     },
     examples: ['export session.chaos'],
     change: 'nothing',

@@ -66,11 +66,13 @@ export class CallLog {
    *
    * @param owner leaves out the reads of other owners; null: none
    * @param since leaves out the calls that had ended before the first call of this owner; null: none
+   * @param zeroMs the time that a proof calls 0; null: the beginning of this log
    */
   snapshot(
     probe: (args: readonly string[]) => Promise<KvResult>,
     owner: object | null,
     since: object | null,
+    zeroMs: number | null,
   ): ScriptCalls {
     const fromNs =
       since === null ? 0 : (this.#calls[this.#owners.indexOf(since)]?.callNs ?? Number.POSITIVE_INFINITY);
@@ -82,6 +84,7 @@ export class CallLog {
           !isEarlier(call) && (owner === null || this.#owners[at] === owner || !isRead(call.args)),
       ),
       startsEmpty: this.#startsEmpty && !this.#calls.some(isEarlier),
+      zeroNs: zeroMs === null ? 0 : Math.round((zeroMs - this.#zeroMs) * 1e6),
       dropped: this.#dropped,
       read: async args => {
         const callNs = this.#nextNs();

@@ -10,10 +10,12 @@ import { isLearner, isVoter } from '../../../control/status/votes.ts';
 import type { Condition } from '../condition.ts';
 import { compare } from '../operator.ts';
 import { quoteBytes } from '../quote.ts';
+import { checkFate } from './check-fate.ts';
 import { checkHistory } from './check-history.ts';
 import { checkLatency } from './check-latency.ts';
-import { checkLog, checkVote } from './check-raft-state.ts';
+import { checkLog, checkSameLog, checkVote } from './check-raft-state.ts';
 import { checkReply, MAX_SHOWN_BYTES } from './check-reply.ts';
+import { checkThroughput } from './check-throughput.ts';
 import type { ExecutionContext } from './execution-context.ts';
 import { type Observation, undecided } from './observation.ts';
 import { probeCluster, probeNode } from './probe.ts';
@@ -52,6 +54,12 @@ export const checkCondition = async (
       return comparison(condition, context);
     case 'log':
       return checkLog(condition, context);
+    case 'same-log':
+      return checkSameLog(condition, context);
+    case 'throughput':
+      return checkThroughput(condition, context);
+    case 'fate':
+      return checkFate(condition, context, caller.clients);
     case 'vote':
       return checkVote(condition, context);
     case 'latency':

@@ -8,7 +8,7 @@ import type { Condition } from '../condition.ts';
 import type { ExecutionContext } from './execution-context.ts';
 import { type Observation, undecided } from './observation.ts';
 import { statusOf } from './read-measure.ts';
-import { resolvePick } from './resolve-nodes.ts';
+import { resolvePick, resolvePicks } from './resolve-nodes.ts';
 
 type Of<Kind extends Condition['kind']> = Extract<Condition, { readonly kind: Kind }>;
 
@@ -57,4 +57,18 @@ export function checkLog({ node: pick, terms, negated }: Of<'log'>, context: Exe
   return matches.includes(null)
     ? undecided(`${seen}, and the node does not report its oldest terms`)
     : { holds: !negated, seen };
+}
+
+/** Two logs that end in the same entry are equal (Log Matching, §5.3 of the Raft paper), wherever their snapshots have cut them. */
+export function checkSameLog(
+  { node, other, negated }: Of<'same-log'>,
+  context: ExecutionContext,
+): Observation {
+  const status = context.control.status();
+  const [one, two] = resolvePicks([node, other], context).map(picked => statusOf(picked, status));
+  if (one?.raft == null || two?.raft == null || status.program !== undefined)
+    return undecided(`node ${(one?.raft == null ? one : two)?.node} has not reported the terms of its log`);
+  const isSame = one.raft.lastIndex === two.raft.lastIndex && one.raft.lastTerm === two.raft.lastTerm;
+  const seen = `log of ${one.node} is ${logText(one.raft)}, log of ${two.node} is ${logText(two.raft)}`;
+  return { holds: isSame !== negated, seen };
 }

@@ -13,7 +13,7 @@ import { ControlError } from '../../../common/rpc/control-error.ts';
 import type { ClusterControl } from '../../../control/cluster-control.ts';
 import { quoteBytes } from '../quote.ts';
 import type { NodePick, NodeSet } from '../selector.ts';
-import type { Recording, TryDraft } from '../session-recording.ts';
+import type { OtherWrites, Recording, TryDraft } from '../session-recording.ts';
 import type { Word } from '../word.ts';
 import type { OpenWorkload, WorkloadRunner } from '../workload.ts';
 import { ClientOwners } from './client-owners.ts';
@@ -62,9 +62,11 @@ export interface SessionTools {
     readonly path: string | null;
     start(path: string, context: ExecutionContext): void;
     /** Returns null if no recording was running. */
-    stop(context: ExecutionContext, caller: Caller): Promise<Recording> | null;
+    stop(context: ExecutionContext, caller: Caller): Promise<Recording | null>;
     /** Returns the caller's session so far; null: the caller is no terminal UI. */
-    export(path: string, context: ExecutionContext, caller: Caller): Promise<Recording> | null;
+    export(path: string, context: ExecutionContext, caller: Caller): Promise<Recording | null>;
+    /** Finds nothing unless a session or a recording runs. */
+    otherWrites(keys: readonly string[]): Promise<OtherWrites>;
   };
 }
 
@@ -89,6 +91,8 @@ export class ExecutionContext {
   hasWorkload = false;
   /** Number of elections that the cluster had had when the script began. */
   electionsBefore = 0;
+  /** The time that a proof calls 0. Null outside a script. */
+  startedAtMs: number | null = null;
   /** The values are bytes. */
   readonly #names = new Map<string, string>();
   readonly anyMessage: boolean;

@@ -12,6 +12,7 @@ import { reportsReach } from '../../../control/status/conditions.ts';
 import type { Condition } from '../condition.ts';
 import { checkCondition } from './check-condition.ts';
 import { awaitLatency, checkLatency } from './check-latency.ts';
+import { checkThroughput } from './check-throughput.ts';
 import type { ExecutionContext } from './execution-context.ts';
 import { willCatchUp } from './lagging-replicas.ts';
 import { type Observation, undecided } from './observation.ts';
@@ -116,9 +117,11 @@ export async function pollFor(
   context: ExecutionContext,
   caller: Caller,
 ): Promise<PollResult> {
-  if (condition.kind === 'latency') {
+  if (condition.kind === 'latency' || condition.kind === 'throughput') {
     const startedAt = context.now();
-    const observation = await (until === 'holds' ? awaitLatency : checkLatency)(condition, context, ms);
+    const observation = await (condition.kind === 'throughput'
+      ? checkThroughput(condition, context, ms, until)
+      : (until === 'holds' ? awaitLatency : checkLatency)(condition, context, ms));
     return { ...observation, elapsedMs: context.now() - startedAt };
   }
   // `within` promises a reply in time. Only a write that fails may need its whole timeout.

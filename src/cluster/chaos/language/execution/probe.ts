@@ -16,9 +16,10 @@ export async function probeNode(
   args: readonly string[],
   node: number,
   { control }: ExecutionContext,
+  options: { readonly isStale?: true } = {},
 ): Promise<KvResult> {
   try {
-    return await control.perform({ kind: 'kv', node, args, isWhole: true });
+    return await control.perform({ kind: 'kv', node, args, isWhole: true, ...options });
   } catch (error) {
     return unsent(messageOf(error));
   }

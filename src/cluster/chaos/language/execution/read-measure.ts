@@ -22,13 +22,17 @@ export const statusOf = (node: number, status: ClusterStatus): NodeStatus => {
   return found;
 };
 
-const OF_NODE: Readonly<Record<(typeof NODE_MEASURES)[number], (node: NodeStatus) => number | undefined>> = {
+type Read = (node: NodeStatus, cluster: ClusterStatus) => number | undefined;
+
+const OF_NODE: Readonly<Record<(typeof NODE_MEASURES)[number], Read>> = {
   term: ({ raft, inferred }) => (raft ?? inferred)?.term,
   commit: ({ raft }) => raft?.commit,
   applied: ({ raft }) => raft?.applied,
   last: ({ raft }) => raft?.lastIndex,
   snapshot: ({ raft }) => raft?.snapshotIndex,
   keys: ({ raft, keys }) => (raft === null ? undefined : keys),
+  lag: ({ raft, state }, { commit }) =>
+    raft === null || state === 'removed' ? undefined : Math.max(0, commit - raft.applied),
 };
 
 /** Without a node, the highest value of all nodes counts. */
@@ -41,8 +45,8 @@ function numberIn(
   if (measure === 'up') return status.nodes.filter(({ state }) => state === 'up').length;
   if (measure === 'elections')
     return status.elections === undefined ? undefined : status.elections - electionsBefore;
-  if (node !== null) return OF_NODE[measure](statusOf(node, status));
-  const values = status.nodes.flatMap(each => OF_NODE[measure](each) ?? []);
+  if (node !== null) return OF_NODE[measure](statusOf(node, status), status);
+  const values = status.nodes.flatMap(each => OF_NODE[measure](each, status) ?? []);
   if (values.length === 0) return undefined;
   return measure === 'term' || measure === 'commit' ? status[measure] : Math.max(...values);
 }

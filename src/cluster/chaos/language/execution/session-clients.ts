@@ -5,6 +5,7 @@
  */
 
 import { codeOf, messageOf } from '../../../../base/text/errors.ts';
+import { keysTouchedBy } from '../../../../contract/calls/touched-keys.ts';
 import { commandNamed } from '../../../../store/kv/commands/all-commands.ts';
 import type { KvResult } from '../../../common/actions/action.ts';
 import { unanswered, unsent } from '../../../common/actions/unanswered.ts';
@@ -34,7 +35,7 @@ export interface Caller {
   readonly session: string | null;
   /** Whether the owner has used the named client of the line before, perhaps at another server. */
   readonly isClientOld: boolean;
-  /** The beginning of the line, if a user of the terminal UI has typed it. */
+  /** The beginning of the line, if the cluster is to track the fate of its write. */
   readonly typedLine: string | undefined;
   /** Receives what limits the result of the line. */
   readonly note: (text: string) => void;
@@ -55,6 +56,13 @@ export interface SentCall {
 export interface Call {
   /** Null while the call is open. */
   readonly result: KvResult | null;
+}
+
+export interface SentWrite {
+  result: KvResult | null;
+  readonly typedLine: Caller['typedLine'];
+  /** Finds the node that has got the write. */
+  readonly node: () => number | null;
 }
 
 export interface BegunCall extends Call {
@@ -102,12 +110,15 @@ export class SessionClients {
   startedChange: { readonly line: string; readonly hasEnded: () => boolean } | null = null;
   /** A key whose early write was sent twice, and that has been changed since. The first try may still overwrite that change. */
   doubtedKey: string | null = null;
+  /** Set if a script asks for the fate of a write. Other scripts save the queries. */
+  tracksFates = false;
   /** What ends with the owner, apart from its clients. */
   readonly end = new SenderEnd();
   readonly #shared: SharedByOwners;
   readonly #named = new Map<string, NamedClient>();
   /** The key null has the newest call of all. */
   readonly #lastCalls = new Map<string | null, Call>();
+  readonly #lastWrites = new Map<string | null, SentWrite>();
   readonly #open = new Set<OpenCall>();
   readonly #unfetched = new Map<number, Promise<KvResult>>();
   #hasSucceeded = false;
@@ -138,6 +149,11 @@ export class SessionClients {
       'bad-value',
       name === null ? 'no key command was sent yet' : `no client is named ${name}`,
     );
+  }
+
+  /** @param name null: any client */
+  lastWriteOf(name: string | null): SentWrite | undefined {
+    return this.#lastWrites.get(name);
   }
 
   send(sending: Sending, caller: Caller): BegunCall {
@@ -232,8 +248,13 @@ export class SessionClients {
       this.doubtedKey = args[1];
     const logBegin = () => this.#shared.log?.begin({ client: name ?? UNNAMED, node, args, isPlain }, this);
     let logEnd = logBegin();
-    const onReply = caller.onSend({ client: name, action, node: () => node ?? this.#defaultNode(client) });
+    const nodeOf = (): number | null => node ?? this.#defaultNode(client);
+    const onReply = caller.onSend({ client: name, action, node: nodeOf });
+    const write: SentWrite = { result: null, typedLine: caller.typedLine, node: nodeOf };
+    if (keysTouchedBy(args).written.length > 0 || /^exec$/i.test(args[0] ?? ''))
+      this.#lastWrites.set(null, write).set(name, write);
     const end = (result: KvResult, atNode: number | null): KvResult => {
+      write.result = result;
       logEnd?.(result, atNode);
       onReply?.(result, atNode);
       const { ok, unknown, reply = null, fate } = result;

@@ -1,0 +1,50 @@
+/**
+ * Checks what has become of a client's last write, as the terminal UI shows it.
+ *
+ * @module
+ */
+import { isFinal, type ListedFate, type WriteFate } from '../../../common/actions/write-fate.ts';
+import type { FateCondition } from '../condition.ts';
+import type { ExecutionContext } from './execution-context.ts';
+import { type Observation, undecided } from './observation.ts';
+import type { SentWrite, SessionClients } from './session-clients.ts';
+
+/** Only the reply has the id of the fate. Until then, the line stands for it. */
+async function fateOf(
+  { result, typedLine, node }: SentWrite,
+  { control }: ExecutionContext,
+): Promise<WriteFate | undefined> {
+  const known = result?.fate;
+  if (result !== null && (known === undefined || isFinal(known))) return known;
+  const action = { kind: 'debug', node: known?.origin ?? node() ?? 0, variable: 'fresh-fates' } as const;
+  const listed = (await control.perform(action)) as readonly ListedFate[];
+  return listed.findLast(({ fate, waitingLine }) =>
+    known === undefined ? waitingLine === typedLine : fate.id === known.id,
+  )?.fate;
+}
+
+export async function checkFate(
+  { client, fate: wanted, negated }: FateCondition,
+  context: ExecutionContext,
+  clients: SessionClients,
+): Promise<Observation> {
+  const write = clients.lastWriteOf(client);
+  if (write === undefined) return undecided(`${client ?? 'the script'} has sent no write`);
+  const { result } = write;
+  const outcome = (await fateOf(write, context))?.outcome;
+  if (outcome === undefined && result?.ok === false && !result.unknown)
+    return { holds: negated, seen: `the write was refused: ${result.text}` };
+  if (outcome === undefined && result?.unknown === true) return undecided('no node keeps track of the write');
+  const isDone = result?.ok === true && !(result.reply?.type === 'status' && result.reply.value === 'QUEUED');
+  const actual = outcome?.kind ?? (isDone ? 'committed' : 'unknown');
+  const entry =
+    outcome?.kind === 'committed' ? outcome.entry : outcome?.kind === 'replaced' ? outcome.by : null;
+  const where =
+    entry === null
+      ? ''
+      : ` ${actual === 'replaced' ? 'by' : 'as'} entry ${entry.index} of term ${entry.term}`;
+  const seen = actual === 'unknown' ? 'the fate of the write is unknown' : `the write is ${actual}${where}`;
+  // A write with an unknown fate may still get either of the others.
+  if (actual === 'unknown' && negated && wanted !== 'unknown') return undecided(seen);
+  return { holds: (actual === wanted) !== negated, seen };
+}
