@@ -57,7 +57,7 @@ export const BUILT_IN_CALLS: readonly string[] = [
   ...each('cjson.encode(@)', 'i ids halves reals stamps words lists fields slashes'),
   ...each('cjson.decode(json.@)', 'ids reals words lists fields slashes'),
   ...each('cjson.encode_@()', 'sparse_array max_depth number_precision keep_buffer invalid_numbers'),
-  ...each('cjson.decode_@()', 'max_depth invalid_numbers'),
+  ...each('cjson.decode_@()', 'max_depth invalid_numbers array_with_array_mt'),
   ...each('cmsgpack.pack(@)', 'i ids reals stamps words lists fields'),
   ...each('cmsgpack.unpack(packed.@)', 'ids reals words lists fields'),
 ];

@@ -69,7 +69,7 @@ const ENTRY = 'xadd stream * f v';
 /** Samples whose first command is the measured one. */
 const LINES = `get string|set string3 abc|setnx string v|setex new 100 v|psetex new 100000 v|getset string3 abc|getex string persist|append string x
 strlen string|getrange string 100 110|substr string 100 110|setrange string 1% x|mget string3 none|mset a 1 b 2|msetnx string 1 b 2|digest string
-delex string ifeq v|msetex 1 a 1 ex 100|incr n|decr n|incrby n 2|decrby n 2|incrbyfloat float 0.5|increx n|setbit string 1% 1|getbit string 1%
+delex string ifeq v|delifeq string v|msetex 1 a 1 ex 100|incr n|decr n|incrby n 2|decrby n 2|incrbyfloat float 0.5|increx n|setbit string 1% 1|getbit string 1%
 bitcount string 100 110|bitop and copy string string3|bitpos string 1|bitfield string incrby u8 1% 1|bitfield_ro string get u8 1%|pfadd hll m1
 pfcount hll|pfmerge merged hll|lcs string3 string3|exists string|touch string|type string|renamenx string list|${COPY}|object encoding set
 memory usage hash|dump list|restore new 0 DUMPED replace|expire string ${LATER}|pexpire string ${LATER}|expireat string ${LATER}

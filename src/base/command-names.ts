@@ -19,9 +19,9 @@ export const READ_COMMANDS = names(`
 
 /** They go through the log. */
 export const WRITE_COMMANDS = names(`
-  append bitfield bitop blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin copy decr decrby del delex eval evalsha
-  expire expireat fcall flushall flushdb function geoadd georadius georadiusbymember geosearchstore getdel getex getset hdel
-  hexpire hexpireat hgetdel hgetex hincrby hincrbyfloat hmset hpersist hpexpire hpexpireat hset hsetex hsetnx incr incrby
+  append bitfield bitop blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax bzpopmin copy decr decrby del delex delifeq eval
+  evalsha expire expireat fcall flushall flushdb function geoadd georadius georadiusbymember geosearchstore getdel getex getset
+  hdel hexpire hexpireat hgetdel hgetex hincrby hincrbyfloat hmset hpersist hpexpire hpexpireat hset hsetex hsetnx incr incrby
   incrbyfloat increx linsert lmove lmpop lpop lpush lpushx lrem lset ltrim move mset msetex msetnx persist pexpire pexpireat pfadd
   pfmerge psetex raft.session raft.unmove rename renamenx restore rpop rpoplpush rpush rpushx sadd script sdiffstore set setbit
   setex setnx setrange sinterstore smove sort spop srem sunionstore swapdb unlink xack xackdel xadd xautoclaim xclaim xdel xdelex

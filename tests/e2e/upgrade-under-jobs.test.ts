@@ -1,6 +1,6 @@
 /**
- * Upgrades three hosts from the last release to this version while BullMQ works, and goes back again. Both versions execute the same scripts in
- * different ways, so their states must stay equal.
+ * Upgrades three hosts from the last release to this version while BullMQ works, and goes back again. `max_level` holds the format level
+ * meanwhile. A second upgrade then lets the level rise. Both versions execute the same scripts, so their states must stay equal.
  *
  * @module
  */
@@ -33,16 +33,22 @@ async function statusAt(node: NodeAddress): Promise<ClusterStatus> {
   return JSON.parse(String(plain(await client.command(['RAFT', 'STATUS'])))) as ClusterStatus;
 }
 
+async function levelAt(node: NodeAddress): Promise<number> {
+  using client = await connect({ ...node, timeoutMs: HANG_MS });
+  return Number(/raft_level:(\d+)/.exec(String(plain(await client.command(['INFO']))))?.[1]);
+}
+
 const release = RELEASES.at(-1);
-const released = release?.level === NEWEST_LEVEL ? releasedBuild(release.commit) : null;
-if (released === null) process.stdout.write('the last release is missing, or has no way back: not tried\n');
+const released = releasedBuild(release?.commit ?? '');
+if (released === null) process.stdout.write('the last release is missing: not tried\n');
 
 (released === null ? test.skip : test)(
-  'a rolling upgrade and the way back lose no job, and keep the states equal',
+  'a rolling upgrade, the way back and a rise of the level lose no job, and keep the states equal',
   async () => {
     const space = workspace(1, PORT, [PATIENT_REQUESTS]);
     const config = join(space.folder, 'hosts.txt');
-    writeFileSync(config, readFileSync(space.config, 'utf8').replace('localhost', HOSTS.join(' ')));
+    const settings = readFileSync(space.config, 'utf8').replace('localhost', HOSTS.join(' '));
+    writeFileSync(config, `${settings}\nmax_level: ${release?.level}\n`);
     const endpoints = endpointsOf(loadConfig({ path: config }).config);
     const start = (host: string, build: string | null): Promise<Server> =>
       startServer([config, '--host', host, '--data', join(space.folder, host)], {
@@ -100,13 +106,20 @@ if (released === null) process.stdout.write('the last release is missing, or has
     };
 
     try {
-      for (const build of [null, released]) {
+      for (const [round, build] of [null, released, null].entries()) {
+        const mayRise = round === 2;
+        if (mayRise) writeFileSync(config, settings);
         for (const [at, host] of HOSTS.entries()) {
           isProducing = true;
           const producers = Array.from({ length: PRODUCERS }, produce);
           await moreJobs();
           await servers[at]?.end('SIGTERM');
           servers[at] = await start(host, build);
+          const level = mayRise && host === HOSTS.at(-1) ? NEWEST_LEVEL : release?.level;
+          await eventually(
+            `format level ${level}`,
+            async () => (await levelAt(endpoints[2] as NodeAddress)) === level || undefined,
+          );
           await moreJobs();
           isProducing = false;
           await Promise.all(producers);

@@ -22,8 +22,8 @@ A pipeline that contains a write goes through the log as a whole.
 
 **Not supported:** \`ASKING\`, \`FAILOVER\`, \`MIGRATE\`, \`PSYNC\`, \`REPLICAOF\`, \`RESTORE-ASKING\`, \`SHUTDOWN\`, \`SLAVEOF\`. Redis modules (search, JSON, time series) are not supported either.
 
-**From versions after 7.0:** \`WAITAOF\`, \`CLIENT SETINFO\`, \`CLIENT NO-TOUCH\`, \`SET … IFEQ\` and similar options, \`DELEX\`, \`DIGEST\`, \`INCREX\`, \`MSETEX\`, \`XDELEX\`, \`XACKDEL\`, \`DELREF\` and \`ACKED\` of \`XADD\` and
-\`XTRIM\`, \`ZRANK … WITHSCORE\`, \`HSCAN … NOVALUES\`, \`+\` in \`XREAD\`, and TTLs for the fields of a hash. INFO and HELLO report version 7.4.
+**From versions after 7.0:** \`WAITAOF\`, \`CLIENT SETINFO\`, \`CLIENT NO-TOUCH\`, \`SET … IFEQ\` and similar options, \`DELEX\`, \`DELIFEQ\`, \`DIGEST\`, \`INCREX\`, \`MSETEX\`, \`XDELEX\`, \`XACKDEL\`, \`DELREF\` and \`ACKED\` of \`XADD\` and
+\`XTRIM\`, \`ZRANK … WITHSCORE\`, \`HSCAN … NOVALUES\`, \`+\` in \`XREAD\`, \`XREADGROUP … CLAIM\`, and TTLs for the fields of a hash. Replies follow Redis 8.8. INFO, HELLO and scripts report version 7.4, because some commands of Redis 8 are missing.
 `;
 
 const TAIL = `
@@ -41,9 +41,9 @@ A client can have 1000 prefixes.
 
 ## Events
 
-\`__keyspace@0__:KEY\` and \`__keyevent@0__:EVENT\` report the changes that the client's node applies. A node that installs a snapshot disconnects its subscribers. All classes but \`keymiss\` are on until you set \`notify-keyspace-events\`.
+\`__keyspace@0__:KEY\` and \`__keyevent@0__:EVENT\` report the changes that the client's node applies. A node that installs a snapshot disconnects its subscribers. Until you set \`notify-keyspace-events\` at that node, all classes but \`keymiss\` are on, and only channels and patterns that begin with \`__key\` get them.
 
-\`__cluster__:leader\`, \`__cluster__:crash\` … give admins the cluster's events as JSON.
+\`__cluster__:leader\`, \`__cluster__:crash\` … give admins the cluster's events as JSON. A pattern must begin with \`__cluster\` to match them, and with \`+\` to match \`+switch-master\`.
 `;
 
 interface Section {

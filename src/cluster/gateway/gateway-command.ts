@@ -91,6 +91,8 @@ export interface GatewayServices {
   readonly clients: ReadonlyMap<number, Client>;
   readonly startedAtMs: number;
   readonly table: CommandTable;
+  /** Resolves when this replica has applied all acknowledged writes, or has failed to. */
+  readonly catchUp: () => Promise<unknown>;
   readonly inFlightBytes: () => number;
   readonly hasWritesInFlight: () => boolean;
   /** Resolves with true when no earlier write of this node can take effect any more, and with false if that is uncertain. */
@@ -135,6 +137,8 @@ export interface GatewayCommand extends CommandDescription {
   readonly queuedAs?: Command;
   /** Store command that replaces this command while `PubSub.publishesAsWrite` holds. */
   readonly publishedAs?: Command;
+  /** Store command that replaces this command while the store has a log and a leader. */
+  readonly readAs?: Command;
   /**
    * Behaviour between MULTI and EXEC. `at-once`: the command runs immediately. `never`: the command is refused. Default: the command is
    * queued, and runs after the commands on keys.

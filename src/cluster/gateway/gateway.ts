@@ -137,6 +137,7 @@ export class Gateway {
       clients: this.#connections,
       startedAtMs: Date.now(),
       table: COMMAND_TABLE,
+      catchUp,
       inFlightBytes: () => this.#batches.bytes,
       hasWritesInFlight: () => this.#batches.hasWrites,
       fenceWrites: () => fenceWrites(this.#batches, engine),

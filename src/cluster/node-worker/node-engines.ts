@@ -7,6 +7,7 @@
 import { type HealthProblem, healthOf } from '../../contract/status/node-health.ts';
 import { EmbeddedEngines, type EmbeddedNode } from '../../store/engine/embedded.ts';
 import type { LeaderHint } from '../../store/engine/engine.ts';
+import { SUBSCRIBER_COUNT_LEVEL } from '../../store/kv/level.ts';
 import type { StateMachine } from '../../store/kv/state-machine.ts';
 import type { NodeDriver } from '../../store/node/driver.ts';
 import { nodeOf } from '../../store/node/peer-id.ts';
@@ -44,6 +45,7 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
       allows: activity => driver.allows(activity),
       listenToWaits: listener => driver.listenToWaits(listener),
       listenToChannels: listener => driver.listenToChannels(listener),
+      subscribedNodes: () => (machine.level < SUBSCRIBER_COUNT_LEVEL ? null : machine.subscribers.nodes),
       progress: () => machine,
       copies: () => ({ others: othersOfMajority(driver), isOnDisk: parts.isOnDisk }),
       keyspace: () => machine.keyspace,

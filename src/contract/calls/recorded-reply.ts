@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { formatDouble } from '../../store/kv/numbers/double.ts';
+import { formatNumber } from '../../store/kv/numbers/double.ts';
 import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.ts';
 
 /** Texts have one character per byte (latin1). `isCut` marks a text of which only the beginning is kept. */
@@ -102,7 +102,7 @@ function sentOver(protocol: 2 | 3, reply: Reply): Reply {
   const isOld = protocol === 2;
   switch (reply.kind) {
     case 'double':
-      return isOld ? formatDouble(reply.value) : { kind: 'decimal', text: formatDouble(reply.value) };
+      return isOld ? formatNumber(reply.value) : { kind: 'decimal', text: formatNumber(reply.value) };
     case 'decimal':
     case 'verbatim':
       return isOld ? reply.text : reply;

@@ -11,7 +11,7 @@ import type { SimulatedNode } from '../machine/simulated-node.ts';
 import { randomFor } from '../random.ts';
 import { BlockingConsumers } from './blocking-consumers.ts';
 import { ObservedCluster } from './observed-cluster.ts';
-import { observeClocks, observeLocks, observeLongWork } from './time-observers.ts';
+import { observeClocks, observeLocks, observeLongWork, observeTimeOrder } from './time-observers.ts';
 import { scriptCommand, typeCommand } from './type-commands.ts';
 import { observeSignals, observeSubscribers } from './waiting-observers.ts';
 
@@ -41,6 +41,7 @@ export class Observers {
     // Wrong clocks may shift log time by more than these clients allow. `LogTimes` checks such runs.
     if (!cluster.plans('clock'))
       for (const observe of [observeLocks, observeClocks, observeSignals]) observe(cluster);
+    observeTimeOrder(cluster);
     observeLongWork(cluster);
     observeSubscribers(cluster);
     this.#changeBits();

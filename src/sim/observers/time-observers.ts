@@ -6,6 +6,7 @@
 
 import { trueUnixMs } from '../event-queue.ts';
 import type { SimulatedNode } from '../machine/simulated-node.ts';
+import { pick } from '../random.ts';
 import type { ObservedCluster } from './observed-cluster.ts';
 
 const LOCKS = 8;
@@ -21,6 +22,13 @@ const SCRIPT_STEPS = [600_000, 600_000, LONG_STEPS, 600_000, 600_000, 600_000];
 /** The long script starts with a key of 1 ms. A later script that finds this key runs at a time before that work, and so would its TTLs. */
 const SET_MARK = "redis.call('set', 'mark', 1, 'px', 1)";
 const FIND_MARK = "return redis.call('incrby', 'found', redis.call('exists', 'mark'))";
+const READ_TIME = `local time, deadline = redis.call('time'), redis.call('pexpiretime', 'time-read')
+if deadline < 0 then return {} end
+local now = time[1] * 1000000 + time[2] - deadline * 1000`;
+/** Returns its own reading, and that of the script before it. */
+const NOTE_TIME = `redis.call('set', 'time-read', '', 'nx', 'px', 1e10)
+${READ_TIME}
+return {now, tonumber(redis.call('set', 'time-read', now, 'keepttl', 'get'))}`;
 /** Work since its last snapshot that a node may have, including the work while it writes the next one. */
 const REPEATED_STEPS_MAX = 16_000_000;
 
@@ -56,6 +64,39 @@ export function observeClocks(cluster: ObservedCluster): void {
     if (Array.isArray(time)) check('TIME in a script', 1000 * Number(time[0]) + Number(time[1]) / 1000);
     const id = await cluster.send(node, ['XADD', 'times', 'MAXLEN', '1', '*', 'f', 'v']);
     if (typeof id === 'string') check('the id of a stream', Number.parseInt(id, 10));
+  });
+}
+
+/**
+ * TIME rises from script to script, and no reading is earlier than one that has ended before, while the leader stays. The readings are measured
+ * against the deadline of a key, because both move when the cluster follows a changed clock.
+ */
+export function observeTimeOrder(cluster: ObservedCluster): void {
+  const { machine } = cluster;
+  let highest = { term: 0, micros: Number.NEGATIVE_INFINITY };
+  const leaderTerm = (): number =>
+    Math.max(0, ...machine.group.nodes.map(({ driver }) => (driver?.role === 'leader' ? driver.term : 0)));
+  const read = async (node: SimulatedNode, command: 'EVAL' | 'EVAL_RO'): Promise<void> => {
+    const [term, before] = [leaderTerm(), highest];
+    const reply = await cluster.send(node, [
+      command,
+      command === 'EVAL' ? NOTE_TIME : `${READ_TIME} return {now}`,
+      '0',
+    ]);
+    const [micros, logged] = Array.isArray(reply) ? reply : [];
+    if (typeof micros !== 'number') return;
+    if (typeof logged === 'number' && micros <= logged)
+      machine.fail('log-time', `TIME in a script is ${logged - micros} µs behind that of an earlier script`);
+    if (term === 0 || term !== leaderTerm()) return;
+    if (term === before.term && micros < before.micros)
+      machine.fail('log-time', `TIME at n${node.index} went back by ${before.micros - micros} µs`);
+    if (term > highest.term || micros > highest.micros) highest = { term, micros };
+  };
+  // Two scripts share an entry, and each reading follows the last at once.
+  cluster.every(300, async node => {
+    await Promise.all([read(node, 'EVAL'), read(node, 'EVAL')]);
+    await read(pick(cluster.random, machine.group.nodes), 'EVAL_RO');
+    await read(pick(cluster.random, machine.group.nodes), 'EVAL_RO');
   });
 }
 

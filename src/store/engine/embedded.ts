@@ -46,6 +46,7 @@ export interface EmbeddedNode {
   allows(activity: Activity): boolean;
   listenToWaits(listener: WaitListener): void;
   listenToChannels(listener: ChannelListener): void;
+  subscribedNodes(): readonly number[] | null;
   progress(): LogProgress;
   copies(): WriteCopies;
   unixMs(): number;
@@ -108,6 +109,7 @@ export class EmbeddedEngines {
       allows: activity => this.#node.allows(activity),
       listenToWaits: listener => this.#node.listenToWaits(listener),
       listenToChannels: listener => this.#node.listenToChannels(listener),
+      subscribedNodes: () => this.#node.subscribedNodes(),
       progress: () => this.#node.progress(),
       copies: () => this.#node.copies(),
       unixMs: () => this.#node.unixMs(),

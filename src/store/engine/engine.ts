@@ -134,13 +134,15 @@ export interface Engine {
   readonly listenToWaits?: (listener: WaitListener) => void;
   /** Sets the listener for the Pub/Sub records of the log. Absent if the engine has no log. */
   readonly listenToChannels?: (listener: ChannelListener) => void;
+  /** Returns the nodes whose subscribers the replicated state counts. Absent or null if the state has no counts. */
+  readonly subscribedNodes?: () => readonly number[] | null;
   /** Absent if the log carries the messages, or if all gateways of the store run in one thread. */
   readonly messages?: MessageBus | undefined;
   /** Returns how far this replica has applied the log. Absent if the engine has no log. */
   readonly progress?: () => LogProgress;
   /** Level that the store has reached. The gateway rejects commands of higher levels (`kv/level.ts`). */
   level(): number;
-  /** Unix time in ms that this store uses to expire keys. */
+  /** Unix time in ms that this store uses to expire keys, as this node estimates it. It may have a fraction. */
   unixMs(): number;
   /** Returns the content at `key` in this replica. Absent or null if there is none, or if the engine cannot find out at once. */
   readonly supply?: (key: string, database: number) => Supply | null;

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { BatchHeader } from './batch/batch.ts';
 import { BatchParts } from './batch/batch-parts.ts';
 import { commandNamed } from './commands/all-commands.ts';
 import { Duplicates } from './duplicates.ts';
@@ -42,17 +43,34 @@ export class AppliedState {
     this.waiters = new Waiters(this.context);
   }
 
+  /** Prepares the context for the records of a batch. Reads change the context. */
+  enterBatch(header: BatchHeader, seed: number): void {
+    const { context, databases } = this;
+    databases.shared.tally.isReading = false;
+    context.clockMs = databases.shared.nowMs;
+    context.level = header.level;
+    context.valueLimit = header.valueLimit;
+    context.scriptLimits = header.scriptLimits;
+    context.entryScriptLimits = header.scriptLimits;
+    context.seedRandom(seed);
+    context.seedSalt = this.lastApplied;
+  }
+
   /** Hash of the state, as 16 hexadecimal digits. Replicas that applied the same entries have the same hash. */
   hash({ high, low, firstSize }: KeysHash = this.databases.hash()): string {
     const { shared } = this.databases;
     const rest = mix(this.duplicates.hash(), this.sessions.hash);
     const counts = mixNumber(mixNumber(rest, shared.changeCount), shared.nowMs);
-    const times = shared.aheadMs === 0 ? counts : mixNumber(counts, shared.aheadMs);
+    const withAhead = shared.aheadMs === 0 ? counts : mixNumber(counts, shared.aheadMs);
+    const times = shared.micros === 0 ? withAhead : mix(withAhead, shared.micros);
     // Without scripts, the hash must equal the hash of versions that did not support scripts.
-    const { scripts } = this.context;
+    const { scripts, subscribers } = this.context;
     const withScripts = scripts.isEmpty ? times : mix(times, scripts.hash());
     const withWaiters = this.waiters.isUnused ? withScripts : mix(withScripts, this.waiters.hash());
-    const all = shared.watchVersions.isUnused ? withWaiters : mix(withWaiters, shared.watchVersions.hash());
+    const withWatches = shared.watchVersions.isUnused
+      ? withWaiters
+      : mix(withWaiters, shared.watchVersions.hash());
+    const all = subscribers.isEmpty ? withWatches : mix(withWatches, subscribers.hash);
     return formatHash(high ^ all, low ^ mix(all, firstSize));
   }
 }

@@ -11,6 +11,7 @@ import type { PausingReply } from './execution/command.ts';
 import { DEFERRED } from './execution/entry-budget.ts';
 import { isSteps } from './execution/steps.ts';
 import { ORDERED_LEVEL } from './level.ts';
+import { passMicrosecond } from './log-time.ts';
 import { LOOKAHEAD } from './lookahead.ts';
 import type { Records } from './records.ts';
 import type { Reply } from './replies/reply.ts';
@@ -27,17 +28,6 @@ export interface WholeBatch {
   readonly data: Uint8Array;
   readonly view: DataView;
   readonly hasParity: boolean;
-}
-
-/** Prepares the context for the records of a batch. Reads change the context. */
-export function enterBatch({ context, databases }: AppliedState, header: BatchHeader, seed: number): void {
-  databases.shared.tally.isReading = false;
-  context.clockMs = databases.shared.nowMs;
-  context.level = header.level;
-  context.valueLimit = header.valueLimit;
-  context.scriptLimits = header.scriptLimits;
-  context.entryScriptLimits = header.scriptLimits;
-  context.seedRandom(seed);
 }
 
 export class OpenEntry {
@@ -72,7 +62,7 @@ export class OpenEntry {
     return this.replies.length >= this.batch.header.count;
   }
 
-  /** Number of the record being executed. Null while blocked clients are served, and after the last record. */
+  /** Number of the record being executed. Null while blocked clients are served or keys expire, and after the last record. */
   get record(): number | null {
     return this.isFinished || this.#isServing ? null : this.replies.length;
   }
@@ -80,7 +70,7 @@ export class OpenEntry {
   /** Executes records until the entry ends, or until they have taken the time of `pauseSteps` steps of Lua. */
   execute(pauseSteps: number): void {
     const { context } = this.#state;
-    enterBatch(this.#state, this.batch.header, this.#seed);
+    this.#state.enterBatch(this.batch.header, this.#seed);
     context.stepsSincePause = 0;
     this.#tidy();
     while (!this.isFinished && context.stepsSincePause < pauseSteps) {
@@ -158,10 +148,20 @@ export class OpenEntry {
       waiters.dispatcher.serve();
       this.#isServing = false;
     }
+    if (context.hasReadTime) this.#passMicrosecond();
     this.replies.push(reply);
     this.#changeCount = shared.changeCount;
     this.#publishedCount = context.publishedCount;
     const { seed } = context;
-    if (shared.observer?.recordEnded?.() === true) enterBatch(this.#state, this.batch.header, seed);
+    if (shared.observer?.recordEnded?.() === true) this.#state.enterBatch(this.batch.header, seed);
+  }
+
+  #passMicrosecond(): void {
+    const state = this.#state;
+    const { seed } = state.context;
+    state.context.hasReadTime = false;
+    this.#isServing = true;
+    if (passMicrosecond(state, this.batch.header)) state.enterBatch(this.batch.header, seed);
+    this.#isServing = false;
   }
 }

@@ -23,7 +23,7 @@ import type { LuaFunction, Value } from './value.ts';
 import { LuaTable } from './value.ts';
 
 export interface InterpreterOptions {
-  /** Default: `revised`. */
+  /** Default: `redis-8`. */
   readonly edition?: Edition;
   /** Converts a caught error to the value that `pcall` returns. Default: the error value itself. */
   readonly caught?: (value: Value) => Value;
@@ -48,7 +48,7 @@ export class Interpreter {
   readonly globals = new LuaTable();
   #names: Globals = { table: this.globals, isFixed: false };
 
-  constructor({ edition = 'revised', caught = value => value }: InterpreterOptions = {}) {
+  constructor({ edition = 'redis-8', caught = value => value }: InterpreterOptions = {}) {
     this.machine = new Machine(edition);
     this.operations = new Operations(this.machine);
     const reader = new ArgumentReader(this.operations);
@@ -83,7 +83,8 @@ export class Interpreter {
   /** Resets all state of the previous program. Call it before each program. */
   begin(limits: Limits, seed = 0): void {
     this.machine.begin(limits);
-    this.#random.seed(seed);
+    if (this.machine.followsRedis8) this.#random.setState(seed);
+    else this.#random.seed(seed);
     this.#json.reset();
   }
 

@@ -20,8 +20,9 @@ export interface Limits {
  * - `legacy` charges only a part of the work.
  * - `bounded` charges all work, and uses the arithmetic of the engine.
  * - `revised` has portable arithmetic, follows Redis in more details, and charges only the touched part of a string.
+ * - `redis-8` is `revised` with the numbers and the libraries of Redis 8.8.
  */
-export type Edition = 'legacy' | 'bounded' | 'revised';
+export type Edition = 'legacy' | 'bounded' | 'revised' | 'redis-8';
 
 /**
  * Stack size in MB that a thread needs for legacy runs, whose calls are all on the JavaScript stack. The system provides memory only for the part of
@@ -86,7 +87,9 @@ export class Machine {
   #limits: Limits = { steps: 0, bytes: 0 };
   readonly edition: Edition;
   readonly isLegacy: boolean;
+  /** Also true for the later editions. */
   readonly isRevised: boolean;
+  readonly followsRedis8: boolean;
   readonly math: MathFunctions;
   /** Whether a number as a key outside the array part costs its real memory. In old log entries it cost only a slot of the array. */
   chargesSparseKeys = false;
@@ -102,7 +105,8 @@ export class Machine {
   constructor(edition: Edition) {
     this.edition = edition;
     this.isLegacy = edition === 'legacy';
-    this.isRevised = edition === 'revised';
+    this.followsRedis8 = edition === 'redis-8';
+    this.isRevised = edition === 'revised' || this.followsRedis8;
     this.math = this.isRevised ? PORTABLE_MATH : ENGINE_MATH;
   }
 

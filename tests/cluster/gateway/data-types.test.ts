@@ -35,7 +35,7 @@ test('ioredis', async () => {
   assert.equal(await redis.smismember('s', 'x', 'y'), [0, 0]);
   await redis.zadd('z', '7362687959412738', 'job', '-inf', 'first', '0.1', 'a');
   assert.equal(await redis.zrange('z', '0', '-1', 'WITHSCORES'), [
-    ...['first', '-inf', 'a', '0.10000000000000001', 'job', '7362687959412738'],
+    ...['first', '-inf', 'a', '0.1', 'job', '7362687959412738'],
   ]);
   assert.is(await redis.zrevrank('z', 'job'), 0);
   assert.equal(await redis.zrangebyscore('z', '(0', '+inf', 'LIMIT', 0, 1), ['a']);

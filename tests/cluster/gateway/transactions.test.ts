@@ -43,7 +43,7 @@ inMemory('an error while queueing aborts EXEC, an error while executing does not
   );
   client.send([['MULTI'], ['NOSUCH'], ['EXEC']].map(encode).join(''));
   await client.expect(
-    "+OK\r\n-ERR unknown command 'NOSUCH', with args beginning with: \r\n-EXECABORT Transaction discarded because of previous errors.\r\n",
+    "+OK\r\n-ERR unknown command 'NOSUCH'\r\n-EXECABORT Transaction discarded because of previous errors.\r\n",
   );
   assert.is(server.engine.machine.keyCount, 0);
   client.send(
@@ -142,10 +142,10 @@ inMemory('RAFT.ONCE gives the first result to every retry, on whichever connecti
   );
   await client.expect(
     [
-      "-ERR unknown command 'NOSUCH', with args beginning with: ",
+      "-ERR unknown command 'NOSUCH'",
       "-ERR wrong number of arguments for 'get' command",
       '-ERR value is not an integer or out of range',
-      "-ERR unknown command 'PING', with args beginning with: ",
+      "-ERR unknown command 'PING'",
       '-NOSESSION ',
     ].join('\r\n'),
   );

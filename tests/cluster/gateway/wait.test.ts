@@ -30,6 +30,50 @@ test(
 );
 
 test(
+  'WAIT counts all healthy nodes, and only waits for a node that can still answer',
+  inCluster(async ({ cluster, leader, follower, other, connect }) => {
+    const timed = async (
+      node: number,
+      count: number,
+      timeoutMs: number,
+    ): Promise<readonly [number, number]> => {
+      const client = await connect(node);
+      await client.incr('n');
+      const startMs = performance.now();
+      return [await client.wait(count, timeoutMs), Math.round((performance.now() - startMs) / 100)];
+    };
+    assert.deepEqual(
+      [await timed(leader, 2, 0), await timed(follower, 2, 0), await timed(leader, 3, 0)],
+      [
+        [2, 0],
+        [2, 0],
+        [2, 0],
+      ],
+    );
+    await cluster.execute(`disk ${other} slow 700`);
+    assert.deepEqual(
+      [await timed(leader, 1, 0), await timed(leader, 2, 300)],
+      [
+        [1, 0],
+        [1, 3],
+      ],
+    );
+    assert.equal((await timed(leader, 2, 0))[0], 2);
+    await cluster.execute(`isolate ${other}`);
+    assert.deepEqual(
+      [await timed(leader, 2, 0), await timed(leader, 2, 0)],
+      [
+        [1, 10],
+        [1, 2],
+      ],
+    );
+    await cluster.kill(other);
+    await sleep(500);
+    assert.deepEqual(await timed(leader, 2, 0), [1, 0]);
+  }),
+);
+
+test(
   'WAITAOF counts no copy in memory',
   inCluster(async ({ follower, connect }) => {
     const client = await connect(follower);

@@ -5,14 +5,13 @@
  * @module
  */
 
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
 import {
-  answerOfReplica,
   type Disagreement,
   differsFromRedis7,
   firstDisagreement,
   levelFor,
+  REDIS_7_LEVEL,
 } from '../../store/kv/disagreement.ts';
 import { FAMILY_NAMES, randomCommands } from '../../store/kv/random/random-commands.ts';
 import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.ts';
@@ -72,9 +71,8 @@ export async function run(seed: number): Promise<void> {
           .filter(words => !differsFromRedis7(words))
           .flatMap(forMixedData)
       : randomCommands(seed, COMMANDS, [only]);
-  const level = only === undefined ? NEWEST_LEVEL : levelFor([only]);
-  const differs = (some: readonly Words[]) =>
-    firstDisagreement(redis, some, protocol, answerOfReplica(level));
+  const level = only === undefined ? REDIS_7_LEVEL : levelFor([only]);
+  const differs = (some: readonly Words[]) => firstDisagreement(redis, some, protocol, level);
   const found = await differs(commands);
   if (found === null) return;
   const needed = await fewest(commands.slice(0, found.at + 1), differs);

@@ -31,6 +31,7 @@ function setUp(): Setup {
     place: () => null,
     allows: () => true,
     listenToWaits: () => undefined,
+    subscribedNodes: () => null,
     copies: () => ({ others: 0, isOnDisk: false }),
     progress: () => ({ appliedIndex: 0, lastApplied: 0 }),
     listenToChannels: () => {},

@@ -106,6 +106,39 @@ withEtcd(
   },
 );
 
+withEtcd('TIME rises within a gateway, and neither TIME nor an empty poll writes to etcd', async () => {
+  const members = await EtcdMembers.start(1);
+  const engine = new EtcdEngine({ endpoints: members.endpoints, timeoutMs: HANG_MS });
+  const etcd = new Etcd3({ hosts: [...members.endpoints] });
+  try {
+    const store = await opened(engine);
+    const poll = 'XREADGROUP GROUP g c STREAMS s >';
+    repliesOf(await store.write('XGROUP CREATE s g 0 MKSTREAM', poll));
+    const revision = async () => (await etcd.get('x').exec()).header.revision;
+    const before = await revision();
+    const script = "return(redis.call('time')[1]*1e6+redis.call('time')[2])";
+    const readings: number[] = [];
+    for (let round = 0; round < 20; round++) {
+      readings.push(
+        ...repliesOf(await store.write(...new Array<string>(20).fill(`EVAL ${script} 0`))).map(Number),
+      );
+      readings.push(Math.round(engine.unixMs() * 1000));
+      readings.push(
+        ...repliesOf(await store.read([`EVAL_RO ${script} 0`, `EVAL_RO ${script} 0`])).map(Number),
+      );
+      repliesOf(await store.write(poll));
+    }
+    assert.ok(readings.every((micros, at) => micros > (readings[at - 1] ?? 0)));
+    const firstOfBatches = readings.filter((_, at) => at % 23 === 0);
+    assert.ok(firstOfBatches.some(micros => micros % 1000 > 100));
+    assert.is(await revision(), before);
+  } finally {
+    etcd.close();
+    engine.close();
+    await members.stop();
+  }
+});
+
 if (!hasEtcd) test.skip('there is no etcd on this machine', () => undefined);
 
 test.run();

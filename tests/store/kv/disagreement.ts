@@ -29,7 +29,8 @@ export async function firstDisagreement(
   redis: RedisProcess,
   commands: readonly Words[],
   protocol: Protocol,
-  answer: (words: Words) => Reply = answerOfReplica(NEWEST_LEVEL),
+  level = NEWEST_LEVEL,
+  answer: (words: Words) => Reply = answerOfReplica(level),
 ): Promise<Disagreement | null> {
   await redis.callRaw(['HELLO', String(protocol)]);
   await redis.callRaw(['SELECT', '0']);
@@ -37,6 +38,7 @@ export async function firstDisagreement(
   const expected = await Promise.all(commands.map(words => redis.callRaw(words)));
   const writer = new ReplyWriter(() => undefined);
   writer.protocol = protocol;
+  writer.level = () => level;
   for (const [at, words] of commands.entries()) {
     writer.write(answer(words));
     const [here, there] = [writer.take(), expected[at] ?? ''];
@@ -46,18 +48,21 @@ export async function firstDisagreement(
   return null;
 }
 
+/** The last format level whose numbers and texts are those of Redis 7.0. */
+export const REDIS_7_LEVEL = 14;
+
 /**
  * Returns the level at which this store agrees with Redis 7.0 about these families. From level 3 on, XINFO contains more fields, and
  * BITCOUNT and BITPOS of missing keys report errors in their arguments.
  */
 export const levelFor = (families: readonly string[]): number =>
-  families.some(family => ['streams', 'bits'].includes(family)) ? 2 : NEWEST_LEVEL;
+  families.some(family => ['streams', 'bits'].includes(family)) ? 2 : REDIS_7_LEVEL;
 
-/** Whether the command can show such a difference at the newest level. The conversations compare these commands with Redis 8. */
+/** Whether the command can show such a difference at `REDIS_7_LEVEL`. */
 export const differsFromRedis7 = (words: Words): boolean =>
   /^(bitcount|bitpos|xinfo|xsetid|xgroup createconsumer) /.test(words.join(' '));
 
-export function answerOfReplica(level: number): (words: Words) => Reply {
+function answerOfReplica(level: number): (words: Words) => Reply {
   const replica = new Replica(undefined, level);
   let count = 0;
   return words => {

@@ -1,5 +1,5 @@
 /**
- * Tests that the replies to commands newer than Redis 7.0 equal those of Redis 8.8. The replies are compared with recorded ones and, if
+ * Tests that the replies at the newest format level equal those of Redis 8.8. The replies are compared with recorded ones and, if
  * redis-server 8 is installed, with its own replies byte by byte.
  *
  * @module
@@ -7,14 +7,16 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../../helpers/free-ports.ts';
+import { AGREED_COMMANDS } from './agreed-commands.ts';
 import { comparable } from './comparable.ts';
 import { firstDisagreement } from './disagreement.ts';
 import { laterCommands } from './random/later-commands.ts';
+import { FAMILY_NAMES, randomCommands } from './random/random-commands.ts';
 import { RECORDED_COMMANDS, readRecording } from './recorded-replies.ts';
 import { isRedisInstalled, RedisProcess } from './redis-process.ts';
 import { Replica } from './replica.ts';
 
-const test = suite('commands later than Redis 7.0');
+const test = suite('the replies of Redis 8.8');
 const PORT = await freePorts(10);
 const SEEDS = [1, 2, 3, 4, 5];
 const COUNT = 1500;
@@ -42,5 +44,23 @@ for (const [family, commands] of Object.entries(RECORDED_COMMANDS[8])) {
     }
   }
 });
+
+/** The manual lists these differences. `SCRIPT DEBUG` fails only in a pipeline. */
+const DIFFERENT = /^(object idletime|function dump|script debug|xinfo stream) /i;
+
+(isRedisInstalled(8) ? test : test.skip)(
+  'the commands of Redis 7.0 answer as redis-server 8 does',
+  async () => {
+    await using redis = await RedisProcess.start(PORT, 8);
+    const random = FAMILY_NAMES.map(family => randomCommands(SEEDS[0] ?? 0, COUNT, [family]));
+    for (const commands of [...Object.values(AGREED_COMMANDS), ...random]) {
+      const compared = commands.filter(words => !DIFFERENT.test(`${words.join(' ')} `));
+      for (const protocol of [2, 3] as const) {
+        for (const store of ['FUNCTION', 'SCRIPT']) await redis.call([store, 'FLUSH']);
+        assert.equal(await firstDisagreement(redis, compared, protocol), null);
+      }
+    }
+  },
+);
 
 test.run();

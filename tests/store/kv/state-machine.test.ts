@@ -64,7 +64,7 @@ test('opcodes are on disks: each one keeps its meaning', () => {
     'select 430 move 431 swapdb 432 ' +
     'hexpire 600 hpexpire 601 hexpireat 602 hpexpireat 603 httl 604 hpttl 605 hexpiretime 606 hpexpiretime 607 ' +
     'hpersist 608 hgetdel 609 hgetex 610 hsetex 611 digest 620 delex 621 msetex 622 ' +
-    'xdelex 630 xackdel 631 increx 700';
+    'xdelex 630 xackdel 631 increx 700 delifeq 930';
   const words = pinned.split(' ');
   for (let i = 0; i < words.length; i += 2) {
     const command = COMMANDS.find(({ name }) => name === words[i]);

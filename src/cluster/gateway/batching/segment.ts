@@ -8,6 +8,7 @@
 import type { CommandArguments } from '../../../store/engine/engine.ts';
 import { assert } from '../../../store/kv/assert.ts';
 import type { BatchBuilder } from '../../../store/kv/batch/batch-builder.ts';
+import { TIME } from '../../../store/kv/commands/time.ts';
 import { type Command, readingWords } from '../../../store/kv/execution/command.ts';
 import { isArrayReply, type Reply } from '../../../store/kv/replies/reply.ts';
 import type { CachedRead } from '../tracking/tracked-client.ts';
@@ -85,6 +86,11 @@ export class Segment {
   get hasScript(): boolean {
     const isScript = (command: Command | null): boolean => command?.family === 'scripting';
     return this.commands.some(isScript) || this.grouped.some(each => isScript(each.command));
+  }
+
+  /** Whether the segment may read TIME outside the log. The leader gives a read its time after it has stamped a write that has followed at once. */
+  get mayReadTime(): boolean {
+    return !this.hasWrite && (this.commands.includes(TIME) || this.hasScript);
   }
 
   /** Whether commands for this database can join the segment. All commands of a segment use the same database. */

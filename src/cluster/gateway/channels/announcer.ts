@@ -3,8 +3,15 @@
  *
  * @module
  */
+
+import {
+  type Announcement,
+  kindOf,
+  nameOf,
+  type Topic,
+  topicOf,
+} from '../../../store/kv/channels/announcement.ts';
 import { shrinkable } from '../../../store/thresholds.ts';
-import { type Announcement, kindOf, nameOf, type Topic, topicOf } from './announcement.ts';
 import { SUBSCRIPTION_KINDS, type Subscriptions } from './subscriptions.ts';
 
 /** An announcement takes no further topic above this size. The remaining topics go into the next announcements. */
@@ -58,6 +65,16 @@ export class Announcer {
   afterAnnouncement(done: () => void): void {
     this.#waiting.push(done);
     this.schedule();
+  }
+
+  announceAll(): void {
+    this.#mustAnnounceAll = true;
+    this.schedule();
+  }
+
+  /** Announces all counts if the replicated state is wrong about whether this node has any. */
+  compareWith(hasLoggedCounts: boolean): void {
+    if (this.#inFlight.size === 0 && hasLoggedCounts !== this.#announced.size > 0) this.announceAll();
   }
 
   /** Called for each record about this node. */

@@ -1,11 +1,11 @@
 /**
- * A subcommand of CLIENT on its way to the other nodes.
+ * A subcommand of CLIENT, or WAIT, on its way to the other nodes.
  *
  * @module
  */
 
 /** The names travel between nodes, which may run different versions. */
-const SUBCOMMANDS = ['list', 'kill', 'unblock', 'pause', 'unpause'] as const;
+const SUBCOMMANDS = ['list', 'kill', 'unblock', 'pause', 'unpause', 'wait'] as const;
 
 /** The client that has sent the subcommand. It may be connected to another node. */
 export interface Caller {

@@ -5,14 +5,25 @@
  *
  * @module
  */
+
+import { CLUSTER_CHANNELS, type SubscriptionKind } from '../../../store/kv/channels/announcement.ts';
 import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.ts';
 import { type KeyEvent, keyEventsOf, namedEvent } from '../config/key-events.ts';
 import type { Settings } from '../config/settings.ts';
 import { type KeyWatch, SKIP_REASONS } from '../key-watch.ts';
-import { CLUSTER_CHANNELS, isKeyEventName, type Subscriptions, SWITCH_MASTER } from './subscriptions.ts';
+import {
+  EVERYONE,
+  isKeyEventName,
+  KEY_EVENTS,
+  type Reach,
+  type Subscriptions,
+  SWITCH_MASTER,
+} from './subscriptions.ts';
 
 const TOO_MANY_EVENTS = 'which has missed messages: one transaction or script had more than 32 MiB of events';
 const LOADING = 'which would miss messages: it subscribed before this node had caught up';
+
+const NAMING_KEY_EVENTS: Reach = { prefix: KEY_EVENTS };
 
 /** The events of the cluster do not come from the log. */
 const isFedByLog = (_kind: unknown, name: string): boolean =>
@@ -21,17 +32,17 @@ const isFedByLog = (_kind: unknown, name: string): boolean =>
 export class LogFeed {
   readonly #subscriptions: Subscriptions;
   readonly #watch: KeyWatch;
-  readonly #settings: Pick<Settings, 'keyEvents'>;
+  readonly #settings: Pick<Settings, 'keyEvents' | 'hasSetKeyEvents'>;
   readonly #messages: ChangeObserver = {
     needsOnlyKeys: true,
     keyChanged: () => undefined,
     allChanged: () => undefined,
     published: (channel, text, isShard) => {
       if (this.#watch.mayPublish) this.#subscriptions.publish({ channel, text, isShard });
-      else this.#withhold(channel, isShard);
+      else this.#withhold(channel, isShard, EVERYONE);
     },
     overflowed: hadMessages =>
-      this.#subscriptions.cutOff(TOO_MANY_EVENTS, hadMessages ? isFedByLog : isKeyEventName),
+      this.#subscriptions.cutOff(TOO_MANY_EVENTS, hadMessages ? isFedByLog : this.#getsKeyEvents),
     skipped: cause => this.skipped(cause),
   };
   readonly #keyEvents: ChangeObserver = {
@@ -42,7 +53,11 @@ export class LogFeed {
     allChanged: () => undefined,
   };
 
-  constructor(subscriptions: Subscriptions, watch: KeyWatch, settings: Pick<Settings, 'keyEvents'>) {
+  constructor(
+    subscriptions: Subscriptions,
+    watch: KeyWatch,
+    settings: Pick<Settings, 'keyEvents' | 'hasSetKeyEvents'>,
+  ) {
     this.#subscriptions = subscriptions;
     this.#watch = watch;
     this.#settings = settings;
@@ -72,12 +87,21 @@ export class LogFeed {
   }
 
   #deliverEvent(channel: string, text: string): void {
-    if (this.#watch.mayPublish) this.#subscriptions.deliver(channel, text);
-    else this.#withhold(channel, false);
+    if (this.#watch.mayPublish) this.#subscriptions.deliver(channel, text, this.#reach);
+    else this.#withhold(channel, false, this.#reach);
   }
 
+  /** Redis sends no key events until someone asks for them. So by default, only a subscription that names them gets them. */
+  get #reach(): Reach {
+    return this.#settings.hasSetKeyEvents ? EVERYONE : NAMING_KEY_EVENTS;
+  }
+
+  readonly #getsKeyEvents = (kind: SubscriptionKind, name: string): boolean =>
+    name.startsWith(this.#reach.prefix) && isKeyEventName(kind, name);
+
   /** A loading node cannot tell a new message from one that it replays. */
-  #withhold(channel: string, isShard: boolean): void {
-    for (const subscriber of this.#subscriptions.subscribersOf(channel, isShard)) subscriber.cutOff(LOADING);
+  #withhold(channel: string, isShard: boolean, reach: Reach): void {
+    for (const subscriber of this.#subscriptions.subscribersOf(channel, isShard, reach))
+      subscriber.cutOff(LOADING);
   }
 }

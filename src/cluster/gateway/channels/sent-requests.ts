@@ -19,6 +19,10 @@ export interface Awaited {
   readonly nodes?: readonly number[] | undefined;
   /** A shorter timeout for the nodes that have not answered since their last timeout. */
   readonly silentTimeoutMs?: number | undefined;
+  /** The request ends after this time, also for nodes that still work on it. Default and 0: never. */
+  readonly timeoutMs?: number;
+  /** Whether the request needs no further answer. Default: it needs all. */
+  readonly isEnough?: (results: NodeResults) => boolean;
 }
 
 interface SentRequest {
@@ -28,6 +32,8 @@ interface SentRequest {
   /** The deadlines of the nodes that owe an answer. */
   readonly deadlinesMs: Map<number, number>;
   readonly results: Map<number, string | null>;
+  readonly endMs: number;
+  readonly isEnough: Awaited['isEnough'];
   readonly timer: NodeJS.Timeout;
   readonly finish: (results: NodeResults) => void;
 }
@@ -43,7 +49,10 @@ export class SentRequests {
   }
 
   /** The first message leaves before this method returns. */
-  send(request: ClientRequest, { nodes, silentTimeoutMs }: Awaited): Promise<NodeResults> {
+  send(
+    request: ClientRequest,
+    { nodes, silentTimeoutMs, timeoutMs, isEnough }: Awaited,
+  ): Promise<NodeResults> {
     const words = requestWords(request);
     const first = this.#others?.broadcast(peerMessage(PEER_MESSAGE.client, words));
     const awaited = first?.to.filter(node => nodes?.includes(node) ?? true) ?? [];
@@ -56,6 +65,8 @@ export class SentRequests {
         numbers: [first.number],
         deadlinesMs: new Map(awaited.map(node => [node, deadlineOf(node)])),
         results: new Map(awaited.map(node => [node, null])),
+        endMs: performance.now() + (timeoutMs || Number.POSITIVE_INFINITY),
+        isEnough,
         timer: setInterval(() => this.#resend(sent), RESEND_MS),
         finish,
       };
@@ -77,7 +88,7 @@ export class SentRequests {
     if (result === null && number !== sent.numbers[0]) return;
     sent.results.set(from, result);
     sent.deadlinesMs.delete(from);
-    if (sent.deadlinesMs.size === 0) this.#end(sent);
+    if (sent.deadlinesMs.size === 0 || sent.isEnough?.(sent.results) === true) this.#end(sent);
   }
 
   close(): void {
@@ -93,7 +104,9 @@ export class SentRequests {
     }
     const again = [String(numbers[0]), [...deadlinesMs.keys()].join(' '), ...words];
     const copy =
-      deadlinesMs.size > 0 && this.#others?.broadcast(peerMessage(PEER_MESSAGE.clientAgain, again));
+      deadlinesMs.size > 0 &&
+      performance.now() < sent.endMs &&
+      this.#others?.broadcast(peerMessage(PEER_MESSAGE.clientAgain, again));
     if (!copy) {
       this.#end(sent);
       return;

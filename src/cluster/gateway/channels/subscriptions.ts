@@ -4,6 +4,8 @@
  *
  * @module
  */
+
+import { CLUSTER_CHANNELS, type SubscriptionKind } from '../../../store/kv/channels/announcement.ts';
 import { Glob } from '../../../store/kv/glob.ts';
 import type { Reply } from '../../../store/kv/replies/reply.ts';
 import type { UserRole } from '../config/users.ts';
@@ -32,15 +34,9 @@ export interface Subscriber {
   cutOff(why?: string): void;
 }
 
-/**
- * `channel` and `pattern` belong to SUBSCRIBE and PSUBSCRIBE. `shard` belongs to SSUBSCRIBE: a shard channel is separate from a channel of
- * the same name.
- */
-export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'shard'] as const;
-export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
+export type { SubscriptionKind };
+export const SUBSCRIPTION_KINDS: readonly SubscriptionKind[] = ['channel', 'pattern', 'shard'];
 
-/** Prefix of the channels that carry the events of the cluster. */
-export const CLUSTER_CHANNELS = '__cluster__:';
 export const SWITCH_MASTER = '+switch-master';
 
 /** The subscribers of one channel or pattern. */
@@ -52,7 +48,15 @@ interface Audience {
   staying: number;
 }
 
-const KEY_EVENTS = '__key';
+/** The subscribers that may get a message which no client has published. A program that subscribes to `*` expects no such message. */
+export interface Reach {
+  /** Only patterns that begin with this text match. */
+  readonly prefix: string;
+  readonly forAdmins?: true;
+}
+
+export const EVERYONE: Reach = { prefix: '' };
+export const KEY_EVENTS = '__key';
 
 /** Whether a subscription can match a channel of key events. */
 export function isKeyEventName(kind: SubscriptionKind, name: string): boolean {
@@ -136,9 +140,10 @@ export class Subscriptions {
    * @returns the number of deliveries. A client that subscribed to the channel and to a matching pattern receives the message twice and
    * counts twice.
    */
-  deliver(channel: string, message: string, forAdmins = false): number {
+  deliver(channel: string, message: string, { prefix, forAdmins }: Reach): number {
     let count = send(this.#audiences.channel.get(channel), ['message', channel, message], forAdmins);
     for (const [pattern, audience] of this.#audiences.pattern) {
+      if (!pattern.startsWith(prefix)) continue;
       const isMatch = matchesPattern(audience, channel);
       if (audience.glob?.refusal != null)
         for (const subscriber of audience.spans.keys())
@@ -153,15 +158,18 @@ export class Subscriptions {
    * the cluster.
    */
   publish({ channel, text, isShard }: Message): number {
-    if (isShard) return send(this.#audiences.shard.get(channel), ['smessage', channel, text], false);
-    return channel.startsWith(CLUSTER_CHANNELS) ? 0 : this.deliver(channel, text);
+    if (isShard) return send(this.#audiences.shard.get(channel), ['smessage', channel, text]);
+    return channel.startsWith(CLUSTER_CHANNELS) ? 0 : this.deliver(channel, text, EVERYONE);
   }
 
   /** Returns the clients that a message to this channel would reach. */
-  subscribersOf(channel: string, isShard: boolean): readonly Subscriber[] {
+  subscribersOf(channel: string, isShard: boolean, { prefix }: Reach): readonly Subscriber[] {
     const direct = this.#audiences[isShard ? 'shard' : 'channel'].get(channel);
-    const patterns = isShard ? [] : [...this.#audiences.pattern.values()];
-    const reached = [direct, ...patterns.filter(audience => matchesPattern(audience, channel))];
+    const patterns = isShard ? [] : [...this.#audiences.pattern];
+    const matching = patterns.filter(
+      ([name, audience]) => name.startsWith(prefix) && matchesPattern(audience, channel),
+    );
+    const reached = [direct, ...matching.map(([, audience]) => audience)];
     return reached.flatMap(audience => [...(audience?.spans.keys() ?? [])]);
   }
 
@@ -194,7 +202,7 @@ function matchesPattern({ glob }: Audience, channel: string): boolean {
 }
 
 /** Returns the number of deliveries. */
-function send(audience: Audience | undefined, items: readonly Reply[], forAdmins: boolean): number {
+function send(audience: Audience | undefined, items: readonly Reply[], forAdmins = false): number {
   let count = 0;
   for (const [subscriber, span] of audience?.spans ?? []) {
     if (forAdmins && subscriber.state.user?.role !== 'admin') continue;

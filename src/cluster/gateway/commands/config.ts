@@ -125,6 +125,7 @@ const REAL: readonly (readonly [string, Parameter])[] = [
         const classes = parseEventClasses(value);
         if (classes === null) return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
         settings.keyEvents = classes;
+        settings.hasSetKeyEvents = true;
         return null;
       },
     },

@@ -9,7 +9,7 @@ import { SYNTAX_ERROR } from '../../../store/kv/replies/error-replies.ts';
 import { error, OK, type Reply, simple } from '../../../store/kv/replies/reply.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
 import { toWire } from '../wire-text.ts';
-import { writeCopies } from '../write-copies.ts';
+import { countCopies, writeCopies } from '../write-copies.ts';
 
 const NOT_AN_INTEGER = error('ERR value is not an integer or out of range');
 const NOT_A_TIMEOUT = error('ERR timeout is not an integer or out of range');
@@ -33,17 +33,17 @@ function wait(
   _client: Client,
   [count = '', timeout = '']: readonly string[],
   gateway: GatewayServices,
-): Reply {
-  return wrongNumbers([count], timeout) ?? writeCopies(gateway.engine, gateway.settings).others;
+): Reply | Promise<Reply> {
+  return wrongNumbers([count], timeout) ?? countCopies(gateway, Number(count), Number(timeout));
 }
 
-function waitAof(_client: Client, args: readonly string[], gateway: GatewayServices): Reply {
+async function waitAof(_client: Client, args: readonly string[], gateway: GatewayServices): Promise<Reply> {
   const [local = '', replicas = '', timeout = ''] = args;
   const wrong = wrongNumbers([local, replicas], timeout);
   if (wrong !== undefined) return wrong;
   if (Number(local) > 1) return NUMLOCAL;
-  const { others, isOnDisk } = writeCopies(gateway.engine, gateway.settings);
-  return isOnDisk ? [1, others] : [0, 0];
+  const { isOnDisk } = writeCopies(gateway.engine, gateway.settings);
+  return isOnDisk ? [1, await countCopies(gateway, Number(replicas), Number(timeout))] : [0, 0];
 }
 
 const common = { group: 'server', order: 'exclusive' } as const;
@@ -89,7 +89,7 @@ export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
     arity: 3,
     summary: 'Returns the number of other nodes that have the writes of this client',
     difference:
-      'Returns at once: a majority of the voters minus one, because these nodes have every acknowledged write. Never waits for more, also with the timeout 0.',
+      'A majority has every acknowledged write, so WAIT returns that number at once if it is enough. Otherwise it asks the other nodes. Even with the timeout 0, it does not wait for a node that is down, or silent for a second.',
     run: wait,
   },
   {

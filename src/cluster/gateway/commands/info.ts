@@ -6,6 +6,7 @@
 
 import { isDiskProblem } from '../../../contract/status/node-health.ts';
 import { type Reply, verbatim } from '../../../store/kv/replies/reply.ts';
+import { REDIS_VERSION } from '../../../store/kv/scripts/redis-library.ts';
 import type { Asker } from '../announced-nodes.ts';
 import { memoryLimitOf } from '../config/settings.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
@@ -14,7 +15,6 @@ import { modeOf, nodeId, self } from './cluster.ts';
 import { lastSaveSeconds } from './durability.ts';
 import { activeBytes, clientBytes } from './memory.ts';
 import { isFacts, replicationOf } from './replication.ts';
-import { SERVER_VERSION } from './version.ts';
 
 /**
  * Statistics of Redis for things that never happen here. No process is forked to save data or to rewrite a log, no memory is defragmented,
@@ -74,7 +74,7 @@ function server(gateway: GatewayServices): Fields {
   const { settings, startedAtMs, system } = gateway;
   const { os, bits, id, executable } = system.process();
   return {
-    redis_version: SERVER_VERSION,
+    redis_version: REDIS_VERSION.text,
     server_name: 'raftkv',
     redis_mode: modeOf(settings),
     redis_git_sha1: '00000000',

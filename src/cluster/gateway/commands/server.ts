@@ -4,14 +4,15 @@
  * @module
  */
 import type { Engine } from '../../../store/engine/engine.ts';
+import { TIME, timeReply } from '../../../store/kv/commands/time.ts';
+import { toMicros } from '../../../store/kv/numbers/microseconds.ts';
 import { error, type Reply } from '../../../store/kv/replies/reply.ts';
 import type { GatewayCommand } from '../gateway-command.ts';
 import { dispatch } from './subcommands.ts';
 
-function time(engine: Engine): Reply {
-  const microseconds = Math.floor(engine.unixMs() * 1000);
-  return [String(Math.floor(microseconds / 1_000_000)), String(microseconds % 1_000_000)];
-}
+/** Answers TIME while it is no read of the store: without a leader, below its format level, or in front of a store without a log. */
+const ownTime = (engine: Engine): Reply =>
+  engine.look?.([TIME.name], 0) ?? timeReply(toMicros(engine.unixMs()));
 
 export const SERVER_COMMANDS: readonly GatewayCommand[] = [
   {
@@ -19,9 +20,11 @@ export const SERVER_COMMANDS: readonly GatewayCommand[] = [
     arity: 1,
     group: 'server',
     summary: 'Returns the Unix time in seconds and microseconds',
-    difference: 'The time on which the clocks of a majority agree. EXPIREAT uses the same time.',
+    difference:
+      'A read of the leader’s clock, which follows the clocks of a majority. See [the guarantees](guarantee-details.md#time).',
+    readAs: TIME,
     order: 'inline',
-    run: (_client, _args, { engine }) => time(engine),
+    run: (_client, _args, { engine }) => ownTime(engine),
   },
   {
     name: 'module',

@@ -62,6 +62,8 @@ export interface Settings {
   kept: ReadonlyMap<string, string>;
   /** Letters of `notify-keyspace-events`. */
   keyEvents: ReadonlySet<string>;
+  /** Whether a client has set them. */
+  hasSetKeyEvents: boolean;
   readonly dataLimit: StoreLimit;
   readonly sharing: Sharing | null;
   readonly dataBytes: () => number;
@@ -125,6 +127,7 @@ export function settingsOf(options: GatewayOptions): Settings {
     trackedKeys: 1_000_000,
     kept: new Map(),
     keyEvents: parseEventClasses(ALL_EVENTS) ?? new Set(),
+    hasSetKeyEvents: false,
     dataBytes: options.dataBytes ?? (() => 0),
     original: null,
   };

@@ -76,6 +76,7 @@ export class Connection implements ConnectedClient {
       onStalled: () => this.cutOff(),
       onError: text => services.metrics.errors.count(text),
     });
+    this.#output.writer.level = () => services.engine.level();
     const context = { client: this, services, input: this.#input, output: this.#output };
     this.#runner = new SegmentRunner(context, batches);
     this.#backPressure = new BackPressure(context, socket, this.#runner);

@@ -172,7 +172,9 @@ export class Pipeline {
 
   #mayFollow(segment: Segment, consistency: ReadConsistency): boolean {
     const isOrdered = segment.hasWrite
-      ? this.#flights.every(({ receipt }) => receipt?.mayPrecedeWrite === true)
+      ? this.#flights.every(
+          earlier => earlier.receipt?.mayPrecedeWrite === true && !earlier.segment.mayReadTime,
+        )
       : consistency !== 'stale';
     return isOrdered && this.#batches.keepsOrderOf(segment);
   }

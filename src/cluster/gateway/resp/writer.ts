@@ -7,7 +7,8 @@
  * @module
  */
 
-import { formatDouble } from '../../../store/kv/numbers/double.ts';
+import { doubleFormatAt } from '../../../store/kv/double-format.ts';
+import { NEWEST_LEVEL } from '../../../store/kv/level.ts';
 import {
   isArrayReply,
   type MapReply,
@@ -46,6 +47,8 @@ shrinkable(size => {
 
 export class ReplyWriter {
   protocol: Protocol = 2;
+  /** Returns the format level of the store. */
+  level = (): number => NEWEST_LEVEL;
   readonly #onFull: (text: string) => void;
   readonly #onError: (text: string) => void;
   #text = '';
@@ -174,7 +177,7 @@ export class ReplyWriter {
         this.#aggregate(reply);
         return;
       case 'double':
-        this.#double(formatDouble(reply.value));
+        this.#double(doubleFormatAt(this.level())(reply.value));
         return;
       case 'decimal':
         this.#double(reply.text);

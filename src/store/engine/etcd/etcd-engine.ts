@@ -17,6 +17,7 @@ import { EtcdFailure, failureOf, outcomeOf } from './etcd-failure.ts';
 import { EtcdMessages } from './etcd-messages.ts';
 import { ExpiredKeys } from './expired-keys.ts';
 import { ExpirySweeper } from './expiry-sweeper.ts';
+import { GatewayClock } from './gateway-clock.ts';
 import { KeyRange } from './key-range.ts';
 import { Keyspace } from './keyspace.ts';
 import { LoadRunCompare, type RepliesNow } from './load-run-compare.ts';
@@ -36,6 +37,7 @@ export class EtcdEngine implements Engine {
   readonly #keyspace: Keyspace;
   readonly #reader: Reader;
   readonly #sweeper: ExpirySweeper | null;
+  readonly #clock = new GatewayClock();
   readonly #turns = new KeyLocks();
   readonly #members: MemberWatch;
   #listener: (outcome: Outcome) => void = () => undefined;
@@ -53,7 +55,15 @@ export class EtcdEngine implements Engine {
     const scripts = new ScriptHome();
     const expiredKeys = removesExpired ? new ExpiredKeys(client, range, maxOperations) : null;
     const runOptions = { scripts, readLimits };
-    const reader = new Reader({ range, fetcher, keyspace, expiredKeys, runOptions, timeoutMs });
+    const reader = new Reader({
+      range,
+      fetcher,
+      keyspace,
+      expiredKeys,
+      runOptions,
+      timeoutMs,
+      clock: this.#clock,
+    });
     this.messages = new EtcdMessages(client, members, range, timeoutMs);
     this.#timeoutMs = timeoutMs;
     this.#maxOperations = maxOperations;
@@ -62,7 +72,7 @@ export class EtcdEngine implements Engine {
     this.#members = members;
     this.#keyspace = keyspace;
     this.#reader = reader;
-    this.#transactions = new LoadRunCompare(client, range, fetcher, limits, scripts);
+    this.#transactions = new LoadRunCompare(client, range, fetcher, limits, { scripts, clock: this.#clock });
     this.#sweeper = removesExpired
       ? new ExpirySweeper({ keyspace, reader, timeoutMs, term: () => members.term })
       : null;
@@ -146,7 +156,7 @@ export class EtcdEngine implements Engine {
 
   /** Deadlines are compared with the clock of this process. */
   unixMs(): number {
-    return Date.now();
+    return this.#clock.take(1);
   }
 
   /** Observers are not supported, because etcd does not know which command changed a key. */

@@ -14,6 +14,7 @@ import { NO_DEADLINE } from '../../kv/store/entry.ts';
 import { type DeadlineLeases, MAX_DEADLINE_MS, NO_LEASE, secondsToLive } from './deadline-lease.ts';
 import type { EtcdClient } from './etcd-client.ts';
 import { EtcdFailure, failureOf } from './etcd-failure.ts';
+import type { GatewayClock } from './gateway-clock.ts';
 import { History } from './history.ts';
 import type { KeyRange } from './key-range.ts';
 import { MissingKeys } from './missing-keys.ts';
@@ -61,13 +62,16 @@ export interface TransactionLimits {
 /** The time from which the TTLs of a transaction count. */
 interface Stamp {
   readonly nowMs: number;
+  /** The same with microseconds, for TIME. */
+  readonly exactMs: number;
   readonly ageMs: () => number;
 }
 
 /** The age uses both clocks: the wall clock can step back, and the monotonic clock stops while the machine sleeps. */
-function stampOf({ nowMs }: FetchedKeys): Stamp {
+function stampOf(exactMs: number): Stamp {
+  const nowMs = Math.floor(exactMs);
   const monotonicMs = performance.now();
-  return { nowMs, ageMs: () => Math.max(Date.now() - nowMs, performance.now() - monotonicMs) };
+  return { nowMs, exactMs, ageMs: () => Math.max(Date.now() - nowMs, performance.now() - monotonicMs) };
 }
 
 export class LoadRunCompare {
@@ -76,6 +80,7 @@ export class LoadRunCompare {
   readonly #fetcher: KeyFetcher;
   readonly #limits: TransactionLimits;
   readonly #scripts: ScriptHome;
+  readonly #clock: GatewayClock;
   /** Number of transactions that failed because another client had changed a key. */
   conflicts = 0;
 
@@ -84,13 +89,14 @@ export class LoadRunCompare {
     range: KeyRange,
     fetcher: KeyFetcher,
     limits: TransactionLimits,
-    scripts: ScriptHome,
+    { scripts, clock }: { readonly scripts: ScriptHome; readonly clock: GatewayClock },
   ) {
     this.#client = client;
     this.#range = range;
     this.#fetcher = fetcher;
     this.#limits = limits;
     this.#scripts = scripts;
+    this.#clock = clock;
   }
 
   /**
@@ -112,7 +118,7 @@ export class LoadRunCompare {
     const untilMs = performance.now() + this.#limits.timeoutMs;
     const keys = [...new Set(records.flatMap(record => record.keys))];
     let fetched = await certainly(this.#fetcher.fetch(keys, false, untilMs));
-    let stamp = stampOf(fetched);
+    let stamp: Stamp | undefined;
     const missing = new MissingKeys(
       this.#fetcher,
       history,
@@ -121,8 +127,8 @@ export class LoadRunCompare {
     for (let attempt = 1; attempt <= MAX_ATTEMPTS && performance.now() < untilMs; attempt++) {
       while (await missing.checkUpTo(fetched.revision, untilMs))
         fetched = await certainly(this.#fetcher.fetch(keys, false, untilMs));
-      if (fetched.nowMs < stamp.nowMs || fetched.nowMs > stamp.nowMs + SAME_STAMP_MS)
-        stamp = stampOf(fetched);
+      if (stamp === undefined || fetched.nowMs < stamp.nowMs || fetched.nowMs > stamp.nowMs + SAME_STAMP_MS)
+        stamp = stampOf(this.#clock.take(records.length));
       const { nowMs } = stamp;
       const run = new KeyRun([...fetched.keys.values()], {
         nowMs,
@@ -131,7 +137,7 @@ export class LoadRunCompare {
         seed: Math.floor(Math.random() * SEEDS),
         scripts: this.#scripts,
       });
-      const { result, replies } = this.#execute(run, batchOf(batch, records, nowMs), stamp);
+      const { result, replies } = this.#execute(run, batchOf(batch, records, stamp.exactMs), stamp);
       const writes = writesOf(result, fetched.keys, this.#range.leases, nowMs);
       if (writes.length === 0) return replies;
       await this.#grantLeases(writes, nowMs, untilMs);

@@ -12,6 +12,7 @@ import type { Reply } from '../../kv/replies/reply.ts';
 import type { CommandArguments } from '../engine.ts';
 import { refusal } from '../outcome-replies.ts';
 import { type ExpiredKeys, type Expiry, expiriesIn, withFieldsRevived } from './expired-keys.ts';
+import type { GatewayClock } from './gateway-clock.ts';
 import type { KeyRange } from './key-range.ts';
 import type { Keyspace } from './keyspace.ts';
 import { versionToWatch } from './missing-keys.ts';
@@ -24,6 +25,7 @@ interface ReaderParts {
   readonly keyspace: Keyspace;
   /** Null if reads only hide what has expired. */
   readonly expiredKeys: ExpiredKeys | null;
+  readonly clock: GatewayClock;
   readonly runOptions: Pick<KeyRunOptions, 'scripts' | 'readLimits'>;
   readonly timeoutMs: number;
 }
@@ -102,10 +104,11 @@ export class Reader {
   ): Answer<{ replies: Reply[]; revision: number; nowMs: number }> {
     const { revision } = fetched;
     const seed = Math.floor(Math.random() * SEEDS);
+    const clockMs = this.#parts.clock.take(asked.length);
     const runOn = (keys: readonly StoredKey[]): KeyRun =>
       new KeyRun(keys, { nowMs, lastVersion: revision, seed, ...this.#parts.runOptions });
     const replyOf = (run: KeyRun, { words, refused, usesKeyspace }: Asked): Reply =>
-      refused ?? (usesKeyspace ? null : run.read(words, fetched.nowMs));
+      refused ?? (usesKeyspace ? null : run.read(words, clockMs));
     const losesFields = (key: string): boolean => (expiries.get(key)?.rest ?? null) !== null;
     const stored = [...fetched.keys.values()];
     // A run changes the hashes, so the copies come first.

@@ -5,7 +5,7 @@
  * ```
  *  0  u8   level (level.ts)               16  f64  epoch: rises with every start of the origin
  *  1  u8   database                       24  f64  sequence within origin and epoch, from 1; 0: not de-duplicated
- *  2  u8   part (batch-parts.ts), flags   32  f64  log time in ms since 1970, stamped by the leader
+ *  2  u8   part (batch-parts.ts), flags   32  f64  log time in ms since 1970, stamped by the leader; whole below level 15
  *  3  u8   data limit, from level 5 on    40  u32  limit of a string value in bytes
  *  4  u32  number of records              44  u32  MiB of memory a script may use
  *  8  u32  origin                         48  records, predecessors? (predecessors.ts)
@@ -29,6 +29,7 @@ import {
   BOUNDED_LEVEL,
   DATA_COST_LEVEL,
   FIRST_LEVEL,
+  MICROSECOND_LEVEL,
   NEWEST_LEVEL,
   ORDERED_LEVEL,
   UNIX_TIME_LEVEL,
@@ -40,6 +41,7 @@ import {
   OLD_SCRIPT_LIMITS,
   type ScriptLimits,
 } from '../limits.ts';
+import { microsWithin } from '../numbers/microseconds.ts';
 
 export const BATCH_HEADER_BYTES = 48;
 
@@ -86,8 +88,10 @@ export interface BatchHeader {
   readonly epoch: number;
   /** Sequence number from 1. 0 marks a batch that is never a duplicate (time ticks). */
   readonly sequence: number;
-  /** Log time in ms since 1970; 0 until the leader stamps it. */
+  /** Log time in whole ms since 1970; 0 until the leader stamps it. */
   readonly timeMs: number;
+  /** Microseconds within that millisecond, from 0 to 999. */
+  readonly micros: number;
   /** Number of records, which equals the number of replies. */
   readonly count: number;
   readonly valueLimit: number;
@@ -113,13 +117,16 @@ export function readHeader(data: Uint8Array, view = viewOf(data)): BatchHeader {
   if (data.byteLength < BATCH_HEADER_BYTES || level < FIRST_LEVEL) {
     throw new KvError('batch-format', 'the bytes are no batch');
   }
+  const stampMs = view.getFloat64(TIME_AT, true);
+  const hasMicros = level >= MICROSECOND_LEVEL;
   return {
     level,
     database: view.getUint8(DATABASE_AT),
     origin: view.getUint32(ORIGIN_AT, true),
     epoch: view.getFloat64(EPOCH_AT, true),
     sequence: view.getFloat64(SEQUENCE_AT, true),
-    timeMs: view.getFloat64(TIME_AT, true),
+    timeMs: hasMicros ? Math.floor(stampMs) : stampMs,
+    micros: hasMicros ? microsWithin(stampMs) : 0,
     count: view.getUint32(COUNT_AT, true),
     valueLimit: view.getUint32(VALUE_LIMIT_AT, true),
     scriptLimits: readScriptLimits(view, level),
@@ -156,7 +163,7 @@ export function readDataLimit(data: Uint8Array): DataLimit {
 
 /** Writes the log time into the batch. Only the leader does this, before the entry is in any log. */
 export function stampTime(data: Uint8Array, timeMs: number): void {
-  viewOf(data).setFloat64(TIME_AT, timeMs, true);
+  viewOf(data).setFloat64(TIME_AT, levelOf(data) < MICROSECOND_LEVEL ? Math.floor(timeMs) : timeMs, true);
 }
 
 /** Returns the bits in the byte of the part that are flags at the level of the batch. */

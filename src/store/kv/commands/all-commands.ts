@@ -46,6 +46,7 @@ import { HYPERLOGLOG_COMMANDS } from './strings/hyperloglog.ts';
 import { INCREX_COMMANDS } from './strings/increx.ts';
 import { LCS_COMMANDS } from './strings/lcs.ts';
 import { STRING_COMMANDS } from './strings/strings.ts';
+import { TIME } from './time.ts';
 
 const STREAM_COMMANDS: readonly Command[] = [
   ...STREAM_ENTRY_COMMANDS,
@@ -96,7 +97,7 @@ export const COMMANDS: readonly Command[] = [
 
 const byName = new Map(COMMANDS.map(command => [command.name, command]));
 const byOpcode: (Command | undefined)[] = [];
-for (const command of [...COMMANDS, ...LOG_COMMANDS, ...READER_SCRIPT_COMMANDS])
+for (const command of [...COMMANDS, ...LOG_COMMANDS, ...READER_SCRIPT_COMMANDS, TIME])
   byOpcode[command.opcode] = command;
 
 /** Finds a command that clients may send, by its name in upper or lower case. */
@@ -106,7 +107,9 @@ export function commandNamed(name: string): Command | undefined {
 
 /** Finds the command for the first word of a read, which the gateway may have replaced. */
 export function commandOfRead(name: string): Command | undefined {
-  return commandNamed(name) ?? READER_SCRIPT_COMMANDS.find(({ variantName }) => variantName === name);
+  const variant =
+    commandNamed(name) ?? READER_SCRIPT_COMMANDS.find(({ variantName }) => variantName === name);
+  return variant ?? (name.toLowerCase() === TIME.name ? TIME : undefined);
 }
 
 export function commandOfOpcode(opcode: number): Command | undefined {

@@ -1,11 +1,14 @@
 /**
- * The Pub/Sub records of the log. They change no state: each replica passes them to the gateway of its node.
+ * The Pub/Sub records of the log. They change no key: each replica passes them to the gateway of its node.
  *
  * @module
  */
+
+import { decodeAnnouncement } from '../channels/announcement.ts';
 import type { Command, Context } from '../execution/command.ts';
 import { BY_ARGUMENTS } from '../execution/costs.ts';
 import { NO_KEYS } from '../execution/key-places.ts';
+import { SUBSCRIBER_COUNT_LEVEL } from '../level.ts';
 import { OK } from '../replies/reply.ts';
 
 /** Sends a message to the subscribers of this replica's node, as soon as the record can no longer be undone. */
@@ -38,7 +41,7 @@ const publishRow = (name: string, opcode: number, isShard: boolean): Command => 
 export const PUBLISH = publishRow('publish', 921, false);
 export const SPUBLISH = publishRow('spublish', 922, true);
 
-/** `src/cluster/gateway/channels/announcement.ts` describes the arguments. */
+/** `../channels/announcement.ts` describes the arguments. */
 export const LOG_SUBSCRIPTIONS: Command = {
   ...common,
   name: 'log.subscriptions',
@@ -46,7 +49,9 @@ export const LOG_SUBSCRIPTIONS: Command = {
   arity: -4,
   summary: 'Announces the subscriptions of a node',
   execute: (context, args) => {
-    context.channels?.announced(args);
+    const announcement = decodeAnnouncement(args);
+    if (context.level >= SUBSCRIBER_COUNT_LEVEL) context.subscribers.apply(announcement);
+    context.channels?.announced(announcement);
     return OK;
   },
 };

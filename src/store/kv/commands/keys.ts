@@ -8,7 +8,7 @@ import type { Begin, Command, Context, PausingReply } from '../execution/command
 import { BY_ARGUMENTS, COPYING, MEMORY_ESTIMATE, RENAMING, sizedBelowLevel4 } from '../execution/costs.ts';
 import { ALL_KEYS, ONE_KEY, TWO_KEYS } from '../execution/key-places.ts';
 import { firstStep, inSteps } from '../execution/steps.ts';
-import { DATA_COST_LEVEL, FIRST_LEVEL } from '../level.ts';
+import { DATA_COST_LEVEL, FIRST_LEVEL, REDIS_8_LEVEL } from '../level.ts';
 import { parseInteger } from '../numbers/integer.ts';
 import { firstEstimate } from '../old-levels/first-estimate.ts';
 import { LONG_ELEMENTS, STEP_ELEMENTS } from '../pausing.ts';
@@ -24,7 +24,8 @@ import {
 import { type ErrorReply, error, NIL, OK, type Reply, simple } from '../replies/reply.ts';
 import { NO_DEADLINE } from '../store/entry.ts';
 import { DEADLINE_OVERHEAD, extraMemoryOfValue, KEY_OVERHEAD, memoryOfValue } from '../store/memory-bytes.ts';
-import { copyOf, typeOf, VALUE_TYPES, type Value } from '../values/value-types.ts';
+import { LISTPACK_ELEMENTS, LISTPACK_LIST_BYTES, LISTPACK_TEXT } from '../values/encoding-limits.ts';
+import { type CollectionValue, copyOf, typeOf, VALUE_TYPES, type Value } from '../values/value-types.ts';
 import { databaseIn } from './databases.ts';
 import { changeInSteps, WORDS_CHANGED_IN_A_STEP } from './many-words.ts';
 
@@ -140,6 +141,8 @@ function copy(context: Context, args: readonly string[]): Reply {
   return 1;
 }
 
+const NO_IDLE_TIME = error('ERR idle time not tracked: this store keeps no access times');
+
 const OBJECT_HELP = [
   'OBJECT <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
   'ENCODING <key>',
@@ -170,11 +173,11 @@ function object(context: Context, args: readonly string[]): Reply {
   if (entry === undefined) return NIL;
   switch (verb) {
     case 'encoding':
-      return encodingOf(entry.value);
+      return encodingOf(entry.value, context.level);
     case 'freq':
       return NO_FREQUENCY;
     case 'idletime':
-      return 0;
+      return context.level < REDIS_8_LEVEL && !context.databases.shared.tally.isReading ? 0 : NO_IDLE_TIME;
     default:
       return 1;
   }
@@ -310,9 +313,9 @@ export const KEY_COMMANDS: readonly Command[] = [
     hasSubcommands: true,
     keyFlags: 'RO',
     keys: { first: 2, last: 2, step: 1 },
-    summary: 'ENCODING, REFCOUNT, IDLETIME of a key',
+    summary: 'ENCODING and REFCOUNT of a key',
     difference:
-      'ENCODING returns what Redis would choose. REFCOUNT is always 1 and IDLETIME always 0. FREQ is rejected.',
+      'ENCODING returns what Redis would choose. REFCOUNT is always 1. IDLETIME and FREQ are rejected.',
     execute: object,
   },
   {
@@ -334,8 +337,16 @@ export const KEY_COMMANDS: readonly Command[] = [
 const LONGEST_EMBEDDED = 44;
 
 /** The encoding that OBJECT ENCODING reports: the one that Redis 7.0 would choose with its default thresholds. */
-function encodingOf(value: Value): string {
-  if (typeof value !== 'string') return value.encoding;
+/** Whether Redis keeps a list, or a set that is no intset, in one listpack. It does so from version 7.2 on. */
+function fitsListpack(value: CollectionValue): boolean {
+  if (value.type === 'list') return value.byteSize <= LISTPACK_LIST_BYTES;
+  if (value.type !== 'set' || value.size > LISTPACK_ELEMENTS || value.encoding === 'intset') return false;
+  return value.values().every(member => member.length <= LISTPACK_TEXT);
+}
+
+function encodingOf(value: Value, level: number): string {
+  if (typeof value !== 'string')
+    return level >= REDIS_8_LEVEL && fitsListpack(value) ? 'listpack' : value.encoding;
   if (parseInteger(value) !== null) return 'int';
   return value.length <= LONGEST_EMBEDDED ? 'embstr' : 'raw';
 }

@@ -10,7 +10,8 @@ import { RESULT_TOO_LARGE } from '../execution/entry-budget.ts';
 import { ONE_KEY, type WordAt } from '../execution/key-places.ts';
 import { finish, firstStep, inSteps } from '../execution/steps.ts';
 import { keepMade, type Made } from '../execution/stored-result.ts';
-import { parseLooseDouble } from '../numbers/double.ts';
+import { REDIS_8_LEVEL } from '../level.ts';
+import { parseDouble, parseLooseDouble } from '../numbers/double.ts';
 import { parsePosition } from '../numbers/integer.ts';
 import { LONG_ELEMENTS, type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../pausing.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../replies/error-replies.ts';
@@ -160,6 +161,7 @@ function* sortedByNumber(
   texts: readonly string[],
   isDescending: boolean,
   weightOf: Weights,
+  numberOf: (text: string) => number | null,
 ): Pausing<string[] | null> {
   const weights = new Float64Array(texts.length);
   for (let at = 0; at < texts.length; at++) {
@@ -191,7 +193,8 @@ function* orderEqualOnes(order: Uint32Array, texts: readonly string[], weights: 
   }
 }
 
-function numberOf(text: string): number | null {
+/** Reads a weight as Redis 7.0 does: it may be empty, or begin with blanks. */
+function looseNumberOf(text: string): number | null {
   const value = parseLooseDouble(text);
   const isTooLarge = value !== null && !Number.isFinite(value) && !/inf/i.test(text);
   return isTooLarge ? null : value;
@@ -201,12 +204,18 @@ function numberOf(text: string): number | null {
 function* arrange(
   lookUps: LookUps,
   texts: readonly string[],
-  { by, isDescending, isAlpha }: SortOptions,
+  { by, isDescending, isAlpha, level }: Sorting,
   areOrdered: boolean,
 ): Pausing<readonly string[] | null> {
   if (by === null || by.includes('*')) {
     const weightOf = (text: string) => (by === null ? text : lookUps.find(by, text));
-    return yield* (isAlpha ? sortedByText : sortedByNumber)(texts, isDescending, weightOf);
+    if (isAlpha) return yield* sortedByText(texts, isDescending, weightOf);
+    return yield* sortedByNumber(
+      texts,
+      isDescending,
+      weightOf,
+      level < REDIS_8_LEVEL ? looseNumberOf : parseDouble,
+    );
   }
   // Any other pattern means "do not sort". A set has no order of its own, so its members are sorted as texts, which gives the same order on every
   // replica.
@@ -221,7 +230,11 @@ function sortWith(mayStore: boolean): Begin {
     if ('kind' in options) return options;
     const value = sortableAt(store, key);
     if (value === null) return WRONG_TYPE;
-    const steps = answer(store, value, { ...options, maxBytes: context.maxResultBytes });
+    const steps = answer(store, value, {
+      ...options,
+      maxBytes: context.maxResultBytes,
+      level: context.level,
+    });
     return (value?.size ?? 0) > LONG_ELEMENTS ? firstStep(steps) : finish(steps);
   };
 }
@@ -229,6 +242,7 @@ function sortWith(mayStore: boolean): Begin {
 interface Sorting extends SortOptions {
   /** Limit on the size of the values that patterns look up. */
   readonly maxBytes: number;
+  readonly level: number;
 }
 
 function* answer(store: Store, value: Sortable | undefined, options: Sorting): PausingReply {

@@ -5,18 +5,22 @@
  */
 
 import { ENGINE_MATH, type MathFunctions, PORTABLE_MATH } from '../../math/math-functions.ts';
+import { SubscriberCounts } from '../channels/subscriber-counts.ts';
 import { Glob } from '../glob.ts';
 import {
   ATOMIC_LEVEL,
   BOUNDED_LEVEL,
   DATA_COST_LEVEL,
   levelOfOpcode,
+  MICROSECOND_LEVEL,
   NEWEST_LEVEL,
   PORTABLE_MATH_LEVEL,
+  REDIS_8_LEVEL,
   UNIX_TIME_LEVEL,
 } from '../level.ts';
 import { DEFAULT_SCRIPT_LIMITS, MAX_NAME_BYTES, type ScriptLimits } from '../limits.ts';
 import { LoggedLimit } from '../logged-limit.ts';
+import { MICROS_PER_MS } from '../numbers/microseconds.ts';
 import type { Pausing } from '../pausing.ts';
 import type { LoadedScripts } from '../scripts/loaded-scripts.ts';
 import { ScriptHome } from '../scripts/script-home.ts';
@@ -26,7 +30,7 @@ import { Databases } from '../store/databases.ts';
 import type { Saveable } from '../store/rollback-log.ts';
 import type { Store } from '../store/store.ts';
 import { MARK_LEVEL, markUnix } from '../store/unix-deadline.ts';
-import { mix } from '../values/content-hash.ts';
+import { mix, mixNumber } from '../values/content-hash.ts';
 import { ExpiringHash } from '../values/expiring-hash.ts';
 import type { HashValue } from '../values/hash-value.ts';
 import type { ListValue } from '../values/list-value.ts';
@@ -35,6 +39,7 @@ import type { SetValue } from '../values/set-value.ts';
 import type { CollectionName, CollectionValue, Value } from '../values/value-types.ts';
 import type { ChannelListener } from './channel-listener.ts';
 import { EntryBudget, maxResultBytes } from './entry-budget.ts';
+import { ReadClock } from './read-clock.ts';
 import { RecordLocks } from './record-locks.ts';
 import { WorkMeter } from './work-meter.ts';
 
@@ -46,6 +51,9 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   readonly sessions: Sessions;
   /** Log time for TTL replies of reads. It may be ahead of the log, if the reader knows a later time. */
   clockMs = 0;
+  readClock = new ReadClock();
+  /** Whether the present record has read TIME. */
+  hasReadTime = false;
   /** Level at which the batch was written. A command may behave differently from a later level on. */
   level = NEWEST_LEVEL;
   /** Maximum length of a string value in bytes. */
@@ -59,6 +67,7 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   readonly locks = new RecordLocks();
   /** Number of messages that commands in the log have published. It is no part of the state. */
   publishedCount = 0;
+  readonly subscribers = new SubscriberCounts();
   /** Null if this replica has no gateway. */
   channels: ChannelListener | null = null;
   /** Whether this node has submitted the batch, and so sends its replies. The state must not depend on it. */
@@ -79,6 +88,8 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   /** Whether the store holds only the keys that the command names. Scripts can use no other keys then. */
   isPartial = false;
   #seed = 0;
+  /** Differs between entries, and between reads. The state of `random` has too few bits for that. */
+  seedSalt = 0;
 
   constructor(databases: Databases, sessions: Sessions, commandNamed: (name: string) => Row | undefined) {
     this.databases = databases;
@@ -153,6 +164,7 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   }
 
   get runner(): ScriptRunner {
+    if (this.level >= REDIS_8_LEVEL) return this.scriptHome.runner('redis-8');
     if (this.level >= PORTABLE_MATH_LEVEL) return this.scriptHome.runner('revised');
     return this.scriptHome.runner(this.isBounded ? 'bounded' : 'legacy');
   }
@@ -192,6 +204,21 @@ export class CommandContext<Row extends { readonly opcode: number }> {
     return this.level < UNIX_TIME_LEVEL ? logTimeMs : Math.max(0, logTimeMs - this.store.aheadMs);
   }
 
+  get logTimeMicros(): number {
+    const { nowMs, micros } = this.databases.shared;
+    return nowMs * MICROS_PER_MS + micros;
+  }
+
+  /** Returns the Unix time in µs that TIME shows. It stays the same throughout a record or a read. */
+  readTime(): number {
+    const { isReading } = this.databases.shared.tally;
+    if (!isReading && this.level < MICROSECOND_LEVEL)
+      return Math.floor(this.shownTime(this.clockMs)) * MICROS_PER_MS;
+    if (!isReading) this.hasReadTime = true;
+    const micros = isReading ? this.readClock.show(this.logTimeMicros) : this.logTimeMicros;
+    return Math.max(0, micros - this.aheadMs * MICROS_PER_MS);
+  }
+
   /** Returns the deadline in log time for a key that expires at a Unix time, given in whole ms. */
   deadlineAtUnix(unixMs: number): number {
     const deadlineMs = unixMs + this.store.aheadMs;
@@ -211,6 +238,13 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   random(bound: number): number {
     this.#seed = nextSeed(this.#seed);
     return numberOf(this.#seed) % bound;
+  }
+
+  /** Returns the first state of `math.random` for the next script. It has 48 bits, so that the random ids of different scripts do not repeat. */
+  scriptSeed(): number {
+    if (this.level < REDIS_8_LEVEL) return this.random(2 ** 31);
+    const high = mixNumber(mixNumber(1, this.seedSalt), this.clockMs) & 0xffff;
+    return high * 2 ** 32 + this.random(2 ** 32);
   }
 
   /** Returns a generator like `random` for a command that pauses: commands that run in the pauses do not change its sequence. */

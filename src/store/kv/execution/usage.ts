@@ -24,7 +24,7 @@
  * - `crosses-databases`: can reach another database than the selected one.
  * - `looks-up-keys`: can read keys that it does not name.
  * - `draws`: chooses at random.
- * - `shows-time`: can return a remaining time or an idle time.
+ * - `shows-time`: can return the time, a remaining time or an idle time.
  * - `shows-deadline`: returns the time at which a key or field expires.
  */
 export type Trait =

@@ -1,5 +1,6 @@
 /**
- * Parses and prints 64-bit floating-point numbers as Redis 7.0 does: parsing follows `strtod`, printing uses 17 significant digits (`%.17g`).
+ * Parses and prints 64-bit floating-point numbers as Redis does. Parsing follows `strtod`. `formatNumber` prints as Redis 8.8 does, and
+ * `formatDouble` prints 17 significant digits (`%.17g`), as Redis 7.0 does.
  *
  * @module
  */
@@ -20,6 +21,10 @@ const FIXED_MIN = 1e-4;
 const FIXED_END = 1e17;
 const ZERO = 48;
 const WHOLE_END = 2 ** 62;
+/** `formatNumber` writes no exponent up to this many decimal places, this exponent, or this many zeros at the end of a whole number. */
+const PLAIN_PLACES = 6;
+const PLAIN_EXPONENT = 3;
+const PLAIN_ZEROS = 7;
 /**
  * A number with exactly 18 significant digits, the last one a 5, lies halfway between two numbers with 17 digits. All such doubles have this
  * denominator.
@@ -69,7 +74,24 @@ function hasDigits(text: string): boolean {
   return /[1-9a-f]/i.test(digits);
 }
 
-/** Formats a score as Redis does in a small sorted set: a whole number as an integer. */
+/**
+ * Writes a whole number up to 2^62 as an integer, and any other number with the fewest digits that identify it. The layout is that of `fpconv_dtoa`
+ * in Redis 8.8, whose Grisu2 needs one more digit for about one number in two thousand.
+ */
+export function formatNumber(value: number): string {
+  if (Number.isSafeInteger(value) || !Number.isFinite(value)) return formatDouble(value);
+  if (Number.isInteger(value) && Math.abs(value) <= WHOLE_END) return String(BigInt(value));
+  const scientific = value.toExponential();
+  const [mantissa = '', exponentText] = scientific.split('e');
+  const digits = mantissa.replace(/[-.]/g, '');
+  const exponent = Number(exponentText);
+  const places = digits.length - 1 - exponent;
+  if (places > 0)
+    return places <= PLAIN_PLACES || Math.abs(exponent) <= PLAIN_EXPONENT ? String(value) : scientific;
+  return -places > PLAIN_ZEROS ? scientific : (value < 0 ? '-' : '') + digits + '0'.repeat(-places);
+}
+
+/** Formats a score as Redis 7.0 does in a small sorted set: a whole number as an integer. */
 export function formatScore(value: number): string {
   const isWhole = Number.isInteger(value) && Math.abs(value) < WHOLE_END;
   return isWhole ? String(BigInt(value)) : formatDouble(value);

@@ -62,5 +62,7 @@ export function unknownCommand(name: string, args: readonly string[]): ErrorRepl
     if (shown.length >= 128) break;
     shown += `'${arg.slice(0, 128 - shown.length)}' `;
   }
-  return error(`ERR unknown command '${name.slice(0, 128)}', with args beginning with: ${shown}`);
+  return error(
+    `ERR unknown command '${name.slice(0, 128)}'${shown && `, with args beginning with: ${shown}`}`,
+  );
 }

@@ -9,7 +9,7 @@ import type { Machine } from '../../lua/machine.ts';
 import type { Value } from '../../lua/value.ts';
 import { LuaTable } from '../../lua/value.ts';
 import { ownText } from '../bytes/latin1.ts';
-import { formatDouble } from '../numbers/double.ts';
+import { doubleFormatAt } from '../double-format.ts';
 import { limitError } from '../replies/limit-errors.ts';
 import {
   error,
@@ -34,15 +34,22 @@ const MAX_DEPTH = 1000;
 const TOO_DEEP = limitError('ERR reached lua stack limit');
 const SMALLEST_INTEGER = -(2n ** 63n);
 
-export function toLua(reply: Reply, protocol: Protocol): Value {
-  if (typeof reply === 'string' || typeof reply === 'number') return reply;
-  if (typeof reply === 'bigint') return Number(reply);
-  if (reply === null) return protocol === 2 ? false : undefined;
-  if (isArrayReply(reply)) return new LuaTable(reply.map(item => toLua(item, protocol)));
-  return taggedToLua(reply, protocol);
+/** What decides the form in which a script sees a reply. */
+interface ReplyView {
+  readonly protocol: Protocol;
+  readonly level: number;
 }
 
-function taggedToLua(reply: TaggedReply, protocol: Protocol): Value {
+export function toLua(reply: Reply, view: ReplyView): Value {
+  if (typeof reply === 'string' || typeof reply === 'number') return reply;
+  if (typeof reply === 'bigint') return Number(reply);
+  if (reply === null) return view.protocol === 2 ? false : undefined;
+  if (isArrayReply(reply)) return new LuaTable(reply.map(item => toLua(item, view)));
+  return taggedToLua(reply, view);
+}
+
+function taggedToLua(reply: TaggedReply, view: ReplyView): Value {
+  const { protocol } = view;
   switch (reply.kind) {
     case 'simple':
       return tableOf('ok', reply.text);
@@ -53,7 +60,7 @@ function taggedToLua(reply: TaggedReply, protocol: Protocol): Value {
     case 'boolean':
       return protocol === 2 ? Number(reply.value) : reply.value;
     case 'double':
-      return protocol === 2 ? formatDouble(reply.value) : tableOf('double', reply.value);
+      return protocol === 2 ? doubleFormatAt(view.level)(reply.value) : tableOf('double', reply.value);
     case 'decimal':
       return protocol === 2 ? reply.text : tableOf('double', Number(reply.text));
     case 'verbatim': {
@@ -64,18 +71,16 @@ function taggedToLua(reply: TaggedReply, protocol: Protocol): Value {
     }
     case 'pairs':
     case 'named':
-      if (reply.kind === 'named' && protocol === 3)
-        return toLua({ kind: 'map', items: reply.items }, protocol);
-      return toLua(reply.kind === 'pairs' && protocol === 2 ? reply.items : pairsOf(reply.items), protocol);
+      if (reply.kind === 'named' && protocol === 3) return toLua({ kind: 'map', items: reply.items }, view);
+      return toLua(reply.kind === 'pairs' && protocol === 2 ? reply.items : pairsOf(reply.items), view);
     case 'map':
     case 'set': {
-      if (protocol === 2) return new LuaTable(reply.items.map(item => toLua(item, protocol)));
+      if (protocol === 2) return new LuaTable(reply.items.map(item => toLua(item, view)));
       const inner = new LuaTable();
       const stride = reply.kind === 'map' ? 2 : 1;
       for (let at = 0; at < reply.items.length; at += stride) {
-        const key = toLua(reply.items[at] ?? null, protocol);
-        if (key !== undefined)
-          inner.set(key, stride === 1 ? true : toLua(reply.items[at + 1] ?? null, protocol));
+        const key = toLua(reply.items[at] ?? null, view);
+        if (key !== undefined) inner.set(key, stride === 1 ? true : toLua(reply.items[at + 1] ?? null, view));
       }
       return tableOf(reply.kind, inner);
     }

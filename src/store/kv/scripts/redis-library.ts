@@ -1,5 +1,5 @@
 /**
- * The `redis` library, with which scripts access the store. Error texts are those of Redis 7.0.15.
+ * The `redis` library, with which scripts access the store.
  *
  * @module
  */
@@ -12,6 +12,7 @@ import { formatGeneral } from '../../lua/number-text.ts';
 import { toText } from '../../lua/operations.ts';
 import type { LuaTable } from '../../lua/value.ts';
 import { LuaError, NOTHING, type Result, type Value } from '../../lua/value.ts';
+import { formatNumber } from '../numbers/double.ts';
 import { error, isErrorReply, type Reply, replySize } from '../replies/reply.ts';
 import { type Protocol, tableOf, toLua } from './convert-replies.ts';
 import { sha1 } from './sha1.ts';
@@ -22,8 +23,9 @@ const CALL_STEPS = 30;
 const HASH_STEPS = 10;
 const HASH_LENGTH = 40;
 const LOG_LEVELS = ['LOG_DEBUG', 'LOG_VERBOSE', 'LOG_NOTICE', 'LOG_WARNING'];
-const REDIS_VERSION = '7.0.15';
-const REDIS_VERSION_NUMBER = 0x07000f;
+/** The Redis version that INFO, HELLO and scripts show. Clients choose their commands by it, and the store lacks some commands of Redis 8. */
+export const REDIS_VERSION = { text: '7.4.0', number: 0x070400 } as const;
+const VERSION_OF_OLD_SCRIPTS = { text: '7.0.15', number: 0x07000f } as const;
 
 /** Runs the commands that a script calls. */
 export interface ScriptCommands {
@@ -61,12 +63,12 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
     return reply;
   };
 
-  const shown = (reply: Reply): Value => toLua(reply, running().protocol);
+  const shown = (reply: Reply): Value => toLua(reply, running());
 
   const library = libraryOf({
     call: (args): Result => {
       const reply = perform(args);
-      if (isErrorReply(reply)) throw new LuaError(toLua(reply, 2), machine.siteAt(1));
+      if (isErrorReply(reply)) throw new LuaError(shown(reply), machine.siteAt(1));
       return shown(reply);
     },
     pcall: args => shown(perform(args)),
@@ -138,20 +140,23 @@ export function addLog(library: LuaTable, { machine, operations }: Interpreter):
       if (args.length < 2) throw fail('redis.log() requires two arguments or more.');
       const level = operations.toNumber(args[0]);
       if (level === undefined) throw fail('First argument must be a number (log level).');
-      if (level < 0 || level >= LOG_LEVELS.length) throw fail('Invalid debug level.');
+      if (level < 0 || level >= LOG_LEVELS.length)
+        throw fail(`Invalid ${machine.followsRedis8 ? 'log' : 'debug'} level.`);
       return NOTHING;
     },
   });
   for (const [level, name] of LOG_LEVELS.entries()) library.set(name, level);
-  library.set('REDIS_VERSION', REDIS_VERSION);
-  library.set('REDIS_VERSION_NUM', REDIS_VERSION_NUMBER);
+  const version = machine.followsRedis8 ? REDIS_VERSION : VERSION_OF_OLD_SCRIPTS;
+  library.set('REDIS_VERSION', version.text);
+  library.set('REDIS_VERSION_NUM', version.number);
 }
 
-/** Converts an argument of a call to a text, or returns null. A number gets 17 digits, so that no precision is lost. */
+/** Converts an argument of a call to a text, or returns null. A number loses no precision, but zero loses its sign. */
 function wordOf(machine: Machine, value: Value): string | null {
   if (machine.isRevised) chargeWord(machine, value);
   if (typeof value === 'string') return value;
-  return typeof value === 'number' ? formatGeneral(value, 17) : null;
+  if (typeof value !== 'number') return null;
+  return machine.followsRedis8 && !Number.isNaN(value) ? formatNumber(value + 0) : formatGeneral(value, 17);
 }
 
 /** Returns null if an argument is invalid. */

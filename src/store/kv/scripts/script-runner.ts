@@ -167,7 +167,7 @@ export class ScriptRunner {
     } catch (problem) {
       if (problem instanceof LimitReached) return `Error registering functions: ERR ${problem.message}`;
       if (!(problem instanceof LuaError)) throw problem;
-      return `Error registering functions: ${failureOf(problem).text}`;
+      return `Error registering functions: ${failureOf(problem, this.machine).text}`;
     } finally {
       this.#functionGlobals.table = this.#runGlobals;
     }
@@ -260,14 +260,17 @@ function messageOf(value: Value): Value {
   return toText(message) === undefined ? value : message;
 }
 
-function failureOf({ value, site }: LuaError): { readonly text: string; readonly place: string } {
+function failureOf(
+  { value, site }: LuaError,
+  { followsRedis8 }: Machine,
+): { readonly text: string; readonly place: string } {
   const place = site === null ? '' : `, on @${site.chunk}:${site.line}.`;
   if (!(value instanceof LuaTable))
     return { text: `ERR ${toText(value) ?? (value === undefined ? 'nil' : String(value))}`, place };
-  return {
-    text: toText(value.get('err')) ?? 'ERR the script raised a table without a text in its field err',
-    place,
-  };
+  const unknown = followsRedis8
+    ? 'ERR unknown error'
+    : 'ERR the script raised a table without a text in its field err';
+  return { text: toText(value.get('err')) ?? unknown, place };
 }
 
 function failure(problem: unknown, { name, level }: Run, machine: Machine): Reply {
@@ -280,7 +283,7 @@ function failure(problem: unknown, { name, level }: Run, machine: Machine): Repl
     );
   }
   if (!(problem instanceof LuaError)) throw problem;
-  const { text, place } = failureOf(problem);
+  const { text, place } = failureOf(problem, machine);
   // The text may be a part of a much longer string of the script.
   const shown = ownText(place === '' ? text : `${text} script: ${name}${place}`);
   return problem === machine.overflow ? limitError(shown) : error(shown);

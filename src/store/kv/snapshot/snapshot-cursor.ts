@@ -108,8 +108,9 @@ export class SnapshotCursor {
     this.#out.u32(SNAPSHOT_MAGIC);
     this.#out.u32(state.level);
     writeHeader(this.#out, this.header);
-    const { aheadMs, watchVersions } = state.databases.shared;
+    const { aheadMs, micros, watchVersions } = state.databases.shared;
     if (aheadMs !== 0) writeClock(this.#out, aheadMs);
+    if (micros !== 0) writeRecord(this.#out, RECORD.micros, () => this.#out.u32(micros));
     if (state.parity !== 0) writeRecord(this.#out, RECORD.parity, () => this.#out.u32(state.parity));
     writeDeferred(this.#out, state.duplicates.windows());
     if (!state.waiters.isUnused) writeRecord(this.#out, RECORD.waiters, () => state.waiters.write(this.#out));
@@ -119,6 +120,7 @@ export class SnapshotCursor {
     const { loggedLimit } = state.context;
     if (state.level >= LOGGED_LIMIT_LEVEL && !loggedLimit.isUnused)
       writeRecord(this.#out, RECORD.limit, () => loggedLimit.write(this.#out));
+    state.context.subscribers.write(this.#out, write => writeRecord(this.#out, RECORD.subscribers, write));
     writeDatabases(this.#out, this.#databases);
     state.databases.setCapture(this);
     state.sessions.setCapture(this);

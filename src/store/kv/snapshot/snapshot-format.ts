@@ -4,12 +4,14 @@
  * ```
  * stream  = u32 SNAPSHOT_MAGIC, u32 level (level.ts), records
  * record  = u8 kind, u32 length of the rest, rest
- * records = header, clock?, parity?, deferred…, waiters?, watches?, hosts?, limit?, (string | collection, elements… | session)…, trailer
+ * records = header, clock?, micros?, parity?, deferred…, waiters?, watches?, hosts?, limit?, subscribers…,
+ *           (string | collection, elements… | session)…, trailer
  *
  * header      f64 lastApplied, lastTerm, logTimeMs, changeCount, keys, sessions, nextSessionId, sessionUses,
  *             text stateHash, u32 count, count × origin window
  * window      u32 origin, f64 epoch, f64 highest, f64 usedAt, WINDOW_WORDS × u32
  * clock       f64 log time minus Unix time in ms; missing: 0
+ * micros      u32 microseconds of log time (log-time.ts); missing: 0
  * parity      u32 number of entries with long work, modulo 2 (fresh-stamps.ts); missing: 0
  * deferred    u32 origin, f64 highest sequence number with deferred records (duplicates.ts); missing: 0
  * waiters     the blocked clients (waiters/waiters-format.ts); missing: no client has ever waited
@@ -18,6 +20,7 @@
  * hosts       text: the list of hosts as JSON (host-list.ts); missing: the hosts have never changed
  * limit       f64 start of the reserve, f64 credit, text limits of the members, optionally f64 last limit with room (logged-limit.ts);
  *             missing: Infinity, 0, none, Infinity
+ * subscribers u32 node, text topic, f64 count, u8: 1 if the count is outdated (channels/subscriber-counts.ts)
  * string      u32 slot, f64 deadlineMs, f64 version, text key, text value
  * collection  u32 slot, f64 deadlineMs, f64 version, text key, u8 type, u32 number of elements
  * elements    u32 slot, u32 count, count texts (a hash: field, value, field, …)
@@ -68,6 +71,8 @@ export const RECORD = {
   deferred: 25,
   watches: 26,
   limit: 27,
+  micros: 28,
+  subscribers: 29,
 } as const;
 
 export interface SnapshotHeader {

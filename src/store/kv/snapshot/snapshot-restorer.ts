@@ -184,6 +184,12 @@ export class Restorer {
       case RECORD.clock:
         this.#state.databases.shared.aheadMs = input.f64();
         break;
+      case RECORD.micros:
+        this.#state.databases.shared.micros = input.u32();
+        break;
+      case RECORD.subscribers:
+        this.#state.context.subscribers.read(input);
+        break;
       case RECORD.parity:
         this.#state.parity = input.u32() === 0 ? 0 : 1;
         break;

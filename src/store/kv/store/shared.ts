@@ -29,6 +29,8 @@ export interface Shared {
   args: readonly string[];
   /** Log time in ms, the only clock for deadlines. */
   nowMs: number;
+  /** The microsecond within `nowMs` that the next TIME shows, from 0 to 999. */
+  micros: number;
   /** Difference between log time and Unix time in ms (log time minus Unix time). */
   aheadMs: number;
   /** Number of changes so far. The next change gets the next number as its version. */

@@ -10,3 +10,5 @@ export const LISTPACK_ELEMENTS = 128;
 export const LISTPACK_TEXT = 64;
 /** Maximum number of members of an intset. */
 export const INTSET_ELEMENTS = 512;
+/** Maximum size of a list in one listpack. */
+export const LISTPACK_LIST_BYTES = 8192;

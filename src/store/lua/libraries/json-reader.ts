@@ -9,7 +9,7 @@ import { parseNumber, parsePlainNumber } from '../number-text.ts';
 import { ENTRY_BYTES, SLOT_BYTES, TABLE_BYTES } from '../operations.ts';
 import type { LuaError, Value } from '../value.ts';
 import { LuaTable } from '../value.ts';
-import { checkNesting, JSON_NULL, type JsonSettings } from './json-settings.ts';
+import { ARRAY_MARK, checkNesting, JSON_NULL, type JsonSettings } from './json-settings.ts';
 import { SLOW_CALL_STEPS } from './library.ts';
 
 interface Token {
@@ -26,6 +26,10 @@ interface OpenTable {
   /** Key of the value that is being read. */
   key: Value;
 }
+
+const ARRAY_METATABLE = new LuaTable();
+ARRAY_METATABLE.set(ARRAY_MARK, true);
+ARRAY_METATABLE.isReadOnly = true;
 
 const endOf = ({ isObject }: OpenTable): string => (isObject ? 'T_OBJ_END' : 'T_ARR_END');
 
@@ -95,7 +99,7 @@ class JsonReader {
       let { value } = token;
       const isObject = token.kind === 'T_OBJ_BEGIN';
       if (isObject || token.kind === 'T_ARR_BEGIN') {
-        const inner = { table: this.#enter(open.length + 1), isObject, key: undefined };
+        const inner = { table: this.#enter(open.length + 1, isObject), isObject, key: undefined };
         token = this.next();
         value = inner.table;
         if (token.kind !== endOf(inner)) {
@@ -146,12 +150,14 @@ class JsonReader {
     return this.#number(at);
   }
 
-  #enter(depth: number): LuaTable {
+  #enter(depth: number, isObject: boolean): LuaTable {
     const { machine } = this.#reader.operations;
     checkNesting(machine, depth, this.#settings.decodeDepth, 'Found too many nested data structures');
     machine.takeSteps(1);
     machine.takeBytes(TABLE_BYTES);
-    return new LuaTable();
+    const table = new LuaTable();
+    if (!isObject && this.#settings.marksArrays) table.metatable = ARRAY_METATABLE;
+    return table;
   }
 
   /** Reads the key of a member that begins with `token`, if it has one. Returns the first token of its value. */

@@ -15,6 +15,8 @@ export interface JsonSettings {
   precision: number;
   encodeInvalidNumbers: 'on' | 'off' | 'null';
   decodeInvalidNumbers: boolean;
+  /** Whether a decoded array gets a metatable, so that it is encoded as an array also when it is empty. */
+  marksArrays: boolean;
   /** Whether a program may have changed a setting. */
   isChanged: boolean;
 }
@@ -28,8 +30,12 @@ export const DEFAULT_JSON_SETTINGS: JsonSettings = {
   precision: 14,
   encodeInvalidNumbers: 'off',
   decodeInvalidNumbers: true,
+  marksArrays: false,
   isChanged: false,
 };
+
+/** The field of a metatable that makes its table an array. */
+export const ARRAY_MARK = '__is_cjson_array';
 
 /** The value for null in JSON, because a table cannot contain nil. */
 export const JSON_NULL = new Userdata('(nil)');

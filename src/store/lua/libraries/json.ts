@@ -9,8 +9,14 @@ import { formatGeneral } from '../number-text.ts';
 import { isTrue, typeName } from '../operations.ts';
 import type { LuaTable, Result, Value } from '../value.ts';
 import { decodeJson } from './json-reader.ts';
-import { checkNesting, DEFAULT_JSON_SETTINGS, JSON_NULL, type JsonSettings } from './json-settings.ts';
-import { libraryOf, SLOW_CALL_STEPS } from './library.ts';
+import {
+  ARRAY_MARK,
+  checkNesting,
+  DEFAULT_JSON_SETTINGS,
+  JSON_NULL,
+  type JsonSettings,
+} from './json-settings.ts';
+import { addFunctions, libraryOf, SLOW_CALL_STEPS } from './library.ts';
 
 const ESCAPES: Readonly<Record<string, string>> = {
   '\b': '\\b',
@@ -95,6 +101,15 @@ function makeLibrary(reader: ArgumentReader, settings: JsonSettings): LuaTable {
       return settings.decodeInvalidNumbers;
     },
   });
+  if (machine.followsRedis8) {
+    addFunctions(library, {
+      decode_array_with_array_mt: args => {
+        settings.isChanged = true;
+        if (args[0] !== undefined) settings.marksArrays = isOn(args[0]);
+        return settings.marksArrays;
+      },
+    });
+  }
   library.set('null', JSON_NULL);
   library.set('_NAME', 'cjson');
   library.set('_VERSION', '2.1.0');
@@ -110,7 +125,7 @@ function inRange(reader: ArgumentReader, args: Args, at: number, min: number, ma
 
 interface OpenTable {
   readonly table: LuaTable;
-  /** Greater than 0 for an array. */
+  /** −1 for an object. */
   readonly length: number;
   readonly pieces: string[];
   /** Number of items or places that are done. */
@@ -136,11 +151,11 @@ class JsonWriter {
     for (let top = open.at(-1); top !== undefined; top = open.at(-1)) {
       if (text !== null) top.pieces.push(top.name + text);
       const { table, length, pieces } = top;
-      if (length > 0 && top.at < length) text = this.#begin(table.get(++top.at), open);
-      else if (length <= 0 && this.#findField(top)) text = this.#begin(table.valueAt(top.at++), open);
+      if (top.at < length) text = this.#begin(table.get(++top.at), open);
+      else if (length < 0 && this.#findField(top)) text = this.#begin(table.valueAt(top.at++), open);
       else {
         open.pop();
-        text = length > 0 ? `[${pieces.join(',')}]` : `{${pieces.join(',')}}`;
+        text = length >= 0 ? `[${pieces.join(',')}]` : `{${pieces.join(',')}}`;
         machine.takeBytes(text.length);
       }
     }
@@ -166,6 +181,8 @@ class JsonWriter {
 
   /** Returns the length of the array, or −1 if the table must be encoded as an object. */
   #arrayLength(table: LuaTable): number {
+    const { machine } = this.#reader.operations;
+    if (machine.followsRedis8 && isTrue(table.metatable?.get(ARRAY_MARK))) return table.length;
     let largest = 0;
     let items = 0;
     for (let place = 0; place < table.placeCount; place++) {
@@ -180,7 +197,7 @@ class JsonWriter {
       if (!sparseConvert) throw this.#fail(table, 'excessively sparse array');
       return -1;
     }
-    return largest;
+    return largest > 0 ? largest : -1;
   }
 
   /** Moves to the next field of an object, and encodes its name. Returns false at the end. */

@@ -29,6 +29,12 @@ export class RandomNumbers {
     this.#low = ((seed & 0xff) << 16) | FIRST_LOW;
   }
 
+  /** Sets all 48 bits. `seed` sets only the upper 32. */
+  setState(state: number): void {
+    this.#high = Math.floor(state / HALF);
+    this.#low = state % HALF;
+  }
+
   /** Returns a number from 0 (included) to 1 (not included). */
   next(): number {
     const low = this.#low * MULTIPLIER_LOW + INCREMENT;

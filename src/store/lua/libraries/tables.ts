@@ -9,7 +9,7 @@ import { isTrue, typeName } from '../operations.ts';
 import type { LuaTable } from '../value.ts';
 import { first, NOTHING, type Value } from '../value.ts';
 import { libraryOf, SLOW_CALL_STEPS } from './library.ts';
-import { heapSorted, quickSorted } from './sorting.ts';
+import { heapSorted, mergeSorted, quickSorted } from './sorting.ts';
 
 export function tableLibrary(reader: ArgumentReader): LuaTable {
   const { operations } = reader;
@@ -111,7 +111,9 @@ export function tableLibrary(reader: ArgumentReader): LuaTable {
         machine.takeSteps(1);
         return isLess(a, b);
       };
-      const sorted = (machine.isRevised ? quickSorted(values, compare) : null) ?? heapSorted(values, compare);
+      const { isRevised, followsRedis8 } = machine;
+      const quick = isRevised ? quickSorted(values, compare, followsRedis8) : null;
+      const sorted = quick ?? (followsRedis8 ? mergeSorted : heapSorted)(values, compare);
       for (let at = 0; at < sorted.length; at++) operations.rawSet(table, at + 1, sorted[at]);
       return NOTHING;
     },

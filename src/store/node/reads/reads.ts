@@ -23,7 +23,7 @@ export interface PendingRead {
   /** Sequence number of a batch that must have its outcome first, or 0. */
   readonly predecessor: number;
   deadlineTick: number;
-  /** The leader's log time at some moment after the read arrived. The read must return no key that has expired by then. 0 if unknown. */
+  /** The leader's log time, with microseconds, at some moment after the read arrived. The read must return no key that has expired by then. 0 if unknown. */
   timeMs: number;
 }
 

@@ -7,6 +7,8 @@
  *
  * @module
  */
+
+import { MICROS_PER_MS, microsWithin } from '../../kv/numbers/microseconds.ts';
 import type { Entry, EntryType } from '../../raft/types/entry.ts';
 import { type RaftId, raftId } from '../../raft/types/ids.ts';
 import type { ConfState, Snapshot } from '../../raft/types/snapshot.ts';
@@ -102,7 +104,9 @@ function encodeFields(out: ByteWriter, message: NodeMessage): void {
     case 'ReadIndexReply':
       out.u53(message.index);
       out.text(message.context);
-      if (message.timeMs !== undefined) out.u53(message.timeMs);
+      if (message.timeMs === undefined) return;
+      out.u53(Math.floor(message.timeMs));
+      if (!Number.isInteger(message.timeMs)) out.u53(microsWithin(message.timeMs));
       return;
     case 'StateHash':
       out.u53(message.index);
@@ -206,7 +210,9 @@ function decodeFields(type: Exclude<MessageKind, 'Removed'>, head: Head, input: 
     case 'ReadIndexReply': {
       const reply = { type, from, to, term, index: input.u53(), context: input.text(CONTEXT_LENGTH_MAX) };
       const timeMs = input.optionalU53();
-      return timeMs === undefined ? reply : { timeMs, ...reply };
+      return timeMs === undefined
+        ? reply
+        : { timeMs: timeMs + (input.optionalU53() ?? 0) / MICROS_PER_MS, ...reply };
     }
     default:
       return decodeDriverFields(type, head, input);

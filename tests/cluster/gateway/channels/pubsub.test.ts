@@ -163,8 +163,8 @@ test('a listener that does not read is disconnected; the others go on', async ()
   server = await startGateway({ limits: { subscriberLimitBytes: 16 * 1024 } });
   writer = await RawClient.open(server.port);
   const deaf = await RawClient.open(server.port);
-  deaf.command('PSUBSCRIBE', '*');
-  await deaf.expect(list('*', 'psubscribe', '*', 1));
+  deaf.command('PSUBSCRIBE', '__key*');
+  await deaf.expect(list('*', 'psubscribe', '__key*', 1));
   deaf.socket.pause();
   const key = 'k'.repeat(5000);
   await until('cut off', () => {

@@ -141,13 +141,6 @@ const DIFFERENCES: readonly Difference[] = [
       hasSubscriberLeft && typeof redis === 'number' && typeof here === 'number',
   },
   {
-    whyHarmless:
-      'A script must have the same result on every node, so it counts no subscribers. They get the message.',
-    commands: /^s?publish /,
-    inScript: true,
-    explains: (redis, here) => typeof redis === 'number' && here === 0,
-  },
-  {
     whyHarmless: 'PFCOUNT writes no cache here, so a read-only script may call it.',
     commands: /^pfcount /,
     inScript: true,
@@ -243,9 +236,9 @@ const DIFFERENCES: readonly Difference[] = [
     explains: (_redis, here) => /^ERR (syntax error|value is not an integer)/.test(textOf(here)),
   },
   {
-    whyHarmless: 'Like Redis 7.0, this store prints 17 digits. They are the same number.',
+    whyHarmless: 'Like Redis 8, this store prints the fewest digits. They are the same number.',
     commands: /^(b?z|geo)/,
-    version: 8,
+    version: 7,
     explains: (redis, here) =>
       kindOf(redis) === kindOf(here) &&
       /\d/.test(textOf(redis)) &&
@@ -253,24 +246,22 @@ const DIFFERENCES: readonly Difference[] = [
       Math.abs(Number(textOf(redis)) - Number(textOf(here))) < 1e-16,
   },
   {
-    whyHarmless:
-      'Like Redis 7.0, this store sorts an empty string as 0. SORT with GET and STORE also creates such strings.',
+    whyHarmless: 'Like Redis 8, this store rejects an empty string as a weight.',
     commands: /^sort(_ro)? /,
-    version: 8,
-    diverges: (redis, here, situation) =>
-      textOf(redis).includes('converted into double') &&
-      !isError(here) &&
-      (itemsOf(here)?.includes('') === true || hasRun(situation, /^sort .* get .* store /)),
+    version: 7,
+    diverges: (redis, here) => textOf(here).includes('converted into double') && !isError(redis),
   },
   {
-    whyHarmless: 'Like Redis 7.0, this store creates no consumer for a claim that gets no entry.',
-    commands: /^xinfo consumers /,
-    version: 8,
-    diverges: (redis, here, situation) =>
-      Array.isArray(redis) &&
-      Array.isArray(here) &&
-      redis.length > here.length &&
-      hasRun(situation, /^x(auto)?claim /),
+    whyHarmless: 'Like Redis 8, this store creates a consumer also for a claim that gets no entry.',
+    commands: /^(xinfo|xgroup createconsumer) /,
+    version: 7,
+    diverges: (_redis, _here, situation) => hasRun(situation, /^x(auto)?claim /),
+  },
+  {
+    whyHarmless: 'Like Redis 8, this store keeps small lists and sets in a listpack.',
+    commands: /^object encoding /,
+    version: 7,
+    explains: (_redis, here) => here === 'listpack',
   },
   {
     whyHarmless: 'Redis returns the keys in an arbitrary order.',
@@ -293,10 +284,10 @@ const DIFFERENCES: readonly Difference[] = [
     explains: (redis, here) => typeof redis === 'string' && typeof here === 'string',
   },
   {
-    whyHarmless: 'Like Redis 7.0, this store rejects a blocking command in a script, with a clear error.',
-    commands: /^(b[lr]pop|blmove|brpoplpush|bzpopm..|b[lz]mpop) /,
-    version: 8,
-    diverges: (_redis, here) => textOf(here).includes('not allowed from script'),
+    whyHarmless: 'Like Redis 8, this store runs a blocking command in a script without blocking.',
+    commands: /^(b[lr]pop|blmove|brpoplpush|bzpopm..|xread|xreadgroup) /,
+    version: 7,
+    diverges: redis => /not allowed.* from script/.test(textOf(redis)),
   },
 ];
 

@@ -37,6 +37,7 @@ const CHANGING: Readonly<Record<string, string>> = {
   setbit: 'setbit string3 0 1',
   getex: 'getex string ex 100',
   delex: 'delex string3 ifeq abc',
+  delifeq: 'delifeq string3 abc',
   pfadd: 'pfadd hll new',
   renamenx: 'renamenx list new',
   persist: 'persist expiring',

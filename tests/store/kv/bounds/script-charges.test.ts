@@ -138,7 +138,8 @@ for (const [level, digest] of [
   [14, 'd39e7f55a31f'],
 ] as const) {
   test(`the built-in functions have their pinned steps and memory at level ${level}`, () => {
-    const costs = BUILT_IN_CALLS.map(call => measure(`${CALL_DATA} i = 3 ${call}`, level));
+    const released = BUILT_IN_CALLS.filter(call => !call.includes('array_mt'));
+    const costs = released.map(call => measure(`${CALL_DATA} i = 3 ${call}`, level));
     assert.is(createHash('sha256').update(JSON.stringify(costs)).digest('hex').slice(0, 12), digest);
   });
 }

@@ -8,7 +8,6 @@ import * as assert from 'uvu/assert';
 import { freePorts } from '../../../helpers/free-ports.ts';
 import { testSeed } from '../../../helpers/test-seed.ts';
 import { comparable } from '../comparable.ts';
-import { differsFromRedis7 } from '../disagreement.ts';
 import { FAMILY_NAMES, randomCommands } from '../random/random-commands.ts';
 import { isRedisInstalled, RedisProcess } from '../redis-process.ts';
 import { Replica } from '../replica.ts';
@@ -23,10 +22,10 @@ const SCRIPTS = [
   'local reply = redis.pcall(unpack(ARGV)) return {type(reply), type(reply) == "table" and (reply.err or reply.ok or #reply) or 0}',
 ];
 
-if (isRedisInstalled()) {
+if (isRedisInstalled(8)) {
   let redis: RedisProcess;
   test.before(async () => {
-    redis = await RedisProcess.start(PORT);
+    redis = await RedisProcess.start(PORT, 8);
   });
   test.after(() => redis.stop());
 
@@ -35,7 +34,8 @@ if (isRedisInstalled()) {
       const replica = new Replica();
       await redis.call(['FLUSHALL']);
       for (const [i, words] of randomCommands(seed, COMMANDS, [family]).entries()) {
-        if (differsFromRedis7(words)) continue;
+        // Redis 8.8 has further fields there, for commands that this store lacks.
+        if (/^xinfo stream /.test(words.join(' '))) continue;
         const call = ['eval', SCRIPTS[i % SCRIPTS.length] ?? '', '0', ...words];
         const expected = comparable(words, await redis.call(call));
         assert.equal(comparable(words, replica.run(...call)), expected, `seed ${seed}: ${words.join(' ')}`);
@@ -45,8 +45,8 @@ if (isRedisInstalled()) {
 
   test('commands in scripts answer as in Redis', () => compare(testSeed()));
 } else {
-  process.stdout.write('skipped: needs redis-server 7\n');
-  test.skip('comparison with an installed redis-server 7: there is none', () => undefined);
+  process.stdout.write('skipped: needs redis-server 8\n');
+  test.skip('comparison with an installed redis-server 8: there is none', () => undefined);
 }
 
 test.run();

@@ -12,6 +12,7 @@ import { error, OK, type Reply, verbatim } from '../../../../store/kv/replies/re
 import type { ClientRequest } from '../../channels/client-request.ts';
 import { nodeOfClient } from '../../client-state.ts';
 import type { GatewayServices } from '../../gateway-command.ts';
+import { confirmCopy } from '../../write-copies.ts';
 import type { Subcommand } from '../subcommands.ts';
 import { filterValue, kill, unknownType } from './client-kill.ts';
 import { describeClient, typeOfClient } from './client-line.ts';
@@ -94,7 +95,16 @@ const unpause: RunPart = (_caller, _args, gateway) => {
   return { result: '' };
 };
 
-const PARTS: Readonly<Record<ClientRequest['subcommand'], RunPart>> = { list, kill, unblock, pause, unpause };
+const wait: RunPart = (_caller, [index], gateway) => ({ result: confirmCopy(Number(index), gateway) });
+
+const PARTS: Readonly<Record<ClientRequest['subcommand'], RunPart>> = {
+  list,
+  kill,
+  unblock,
+  pause,
+  unpause,
+  wait,
+};
 
 /** Executes this node's part of a subcommand that another node has sent. */
 export async function answerOtherNode(

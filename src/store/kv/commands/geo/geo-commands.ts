@@ -49,13 +49,15 @@ function geoadd(context: Context, [key = '', ...words]: readonly string[]): Repl
 }
 
 /** Replies to each member. `describe` receives undefined if the member does not exist. */
-function eachPosition(describe: (position: Position | undefined) => Reply): Command['execute'] {
+function eachPosition(
+  describe: (position: Position | undefined, level: number) => Reply,
+): Command['execute'] {
   return (context, [key = '', ...members]) => {
     const set = context.collection(key, 'zset');
     if (set === WRONG) return WRONG_TYPE;
     return members.map(member => {
       const score = set?.scoreOf(member);
-      return describe(score === undefined ? undefined : positionOfScore(score));
+      return describe(score === undefined ? undefined : positionOfScore(score), context.level);
     });
   };
 }
@@ -103,7 +105,9 @@ export const GEO_COMMANDS: readonly Command[] = [
     arity: -2,
     cost: sizedBelowLevel4(BY_ARGUMENTS),
     summary: 'Returns longitude and latitude of places',
-    execute: eachPosition(position => (position === undefined ? NULL_ARRAY : positionReply(position))),
+    execute: eachPosition((position, level) =>
+      position === undefined ? NULL_ARRAY : positionReply(position, level),
+    ),
   },
   {
     ...reads,

@@ -9,7 +9,8 @@ import { BYTES_A_UNIT } from '../../execution/charging.ts';
 import type { Begin, Context, PausingReply } from '../../execution/command.ts';
 import { WRONG } from '../../execution/context.ts';
 import { firstStep } from '../../execution/steps.ts';
-import { WHOLE_GEOHASH_LEVEL } from '../../level.ts';
+import { REDIS_8_LEVEL, WHOLE_GEOHASH_LEVEL } from '../../level.ts';
+import { formatNumber } from '../../numbers/double.ts';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
 import { WRONG_TYPE } from '../../replies/error-replies.ts';
 import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.ts';
@@ -29,8 +30,9 @@ export function distanceReply(distance: number): string {
   return distance.toFixed(DISTANCE_PLACES);
 }
 
-export function positionReply({ longitude, latitude }: Position): Reply {
-  return [longitude, latitude].map(degrees => ({ kind: 'decimal', text: shortest(degrees) }));
+export function positionReply({ longitude, latitude }: Position, level: number): Reply {
+  const format = level < REDIS_8_LEVEL ? shortest : formatNumber;
+  return [longitude, latitude].map(degrees => ({ kind: 'decimal', text: format(degrees) }));
 }
 
 /** Formats with at most 17 decimal places, without trailing zeros. */
@@ -130,7 +132,7 @@ function* answerAround(
     const [member, score, distance] = [members[row], scores[row], distances[row]];
     assert(member !== undefined && score !== undefined && distance !== undefined, 'a sorted row was found');
     const geohash = level >= WHOLE_GEOHASH_LEVEL ? Math.trunc(score) : score;
-    if (storeAt === null) replies.push(describe(member, geohash, distance / area.unit, options));
+    if (storeAt === null) replies.push(describe(member, geohash, distance / area.unit, options, level));
     else result.set(member, options.storesDistance ? distance / area.unit : score);
   }
   meter.work += result.size + Math.floor(result.byteSize / BYTES_A_UNIT);
@@ -150,13 +152,19 @@ function* inOrder(
 }
 
 /** @param distance distance in the unit that the command names */
-function describe(member: string, score: number, distance: number, options: SearchOptions): Reply {
+function describe(
+  member: string,
+  score: number,
+  distance: number,
+  options: SearchOptions,
+  level: number,
+): Reply {
   const { withDistance, withHash, withPosition } = options;
   if (!withDistance && !withHash && !withPosition) return member;
   const reply: Reply[] = [member];
   if (withDistance) reply.push(distanceReply(distance));
   if (withHash) reply.push(score);
-  if (withPosition) reply.push(positionReply(positionOfScore(score)));
+  if (withPosition) reply.push(positionReply(positionOfScore(score), level));
   return reply;
 }
 

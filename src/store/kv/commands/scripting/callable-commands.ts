@@ -7,15 +7,19 @@ import { ownText } from '../../bytes/latin1.ts';
 import type { Command, Context, Cost } from '../../execution/command.ts';
 import { growsIncidentally } from '../../execution/growth-ceiling.ts';
 import { hasTrait } from '../../execution/usage.ts';
-import { levelOfOpcode, NEWEST_LEVEL } from '../../level.ts';
+import { levelOfOpcode, NEWEST_LEVEL, REDIS_8_LEVEL } from '../../level.ts';
 
 /** Commands that concern the gateway or the connection, which a script does not have. */
-export const NOT_FROM_SCRIPTS: ReadonlySet<string> = new Set(
+const NOT_FROM_SCRIPTS: ReadonlySet<string> = new Set(
   (
-    'acl auth backup bgsave blmove blpop brpop brpoplpush bzpopmax bzpopmin client cluster config debug discard ' +
+    'acl auth backup bgsave client cluster config debug discard ' +
     'eval eval_ro evalsha evalsha_ro exec fcall fcall_ro function hello monitor multi psubscribe punsubscribe quit ' +
     'raft reset save script shutdown slowlog subscribe unsubscribe unwatch wait watch'
   ).split(' '),
+);
+/** The blocking pops that Redis 7.0 rejects in a script. Redis 8.8 runs them without blocking. */
+const FORMERLY_REJECTED: ReadonlySet<string> = new Set(
+  'blmove blpop brpop brpoplpush bzpopmax bzpopmin'.split(' '),
 );
 
 /** As in Redis, a script has written after one of these commands, even if the command has removed nothing. */
@@ -36,9 +40,12 @@ export interface Callable {
 const callables = new Map<string, Callable>();
 const MAX_CALLABLES = 1024;
 
+export const isKeptFromScripts = (name: string, level: number): boolean =>
+  NOT_FROM_SCRIPTS.has(name) || (level < REDIS_8_LEVEL && FORMERLY_REJECTED.has(name));
+
 /** Whether scripts may not call the command. That includes commands that only replicas use. */
-export function isForbidden(name: string): boolean {
-  return NOT_FROM_SCRIPTS.has(name) || name.startsWith('raft.');
+export function isForbidden(name: string, level: number): boolean {
+  return isKeptFromScripts(name, level) || name.startsWith('raft.');
 }
 
 /** Returns null unless the command table has this command at the context's level, and scripts may call it. */
@@ -46,11 +53,11 @@ export function callableOf(context: Context, word: string): Callable | null {
   const known = callables.get(word);
   if (known !== undefined) return known.level > context.level ? null : known;
   const name = word.toLowerCase();
-  const row = isForbidden(name) ? undefined : context.commandNamed(name);
+  const row = isForbidden(name, context.level) ? undefined : context.commandNamed(name);
   if (row === undefined) return null;
   const callable = {
     command: withOneShape(row),
-    level: levelOfOpcode(row.opcode),
+    level: FORMERLY_REJECTED.has(name) ? REDIS_8_LEVEL : levelOfOpcode(row.opcode),
     isStreamRead: name.startsWith('xread'),
     isCleanup: STREAM_CLEANUPS.has(name),
     movesElement: hasTrait(row, 'moves-element'),

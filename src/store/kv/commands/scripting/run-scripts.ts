@@ -94,7 +94,7 @@ function runOf(context: Context, call: ScriptInvocation, isReadOnly: boolean): R
     keys,
     args,
     limits: context.scriptLimits,
-    seed: context.random(2 ** 31),
+    seed: context.scriptSeed(),
     level: context.level,
     keepAlive: context.keepAlive,
     commands: new ScriptCalls(context, isReadOnly, call),

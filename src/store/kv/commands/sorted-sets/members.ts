@@ -7,7 +7,8 @@
 import type { Begin, Command, Context, PausingReply } from '../../execution/command.ts';
 import { WRONG } from '../../execution/context.ts';
 import { firstStep } from '../../execution/steps.ts';
-import { formatDouble, formatScore } from '../../numbers/double.ts';
+import { REDIS_8_LEVEL } from '../../level.ts';
+import { formatDouble, formatNumber, formatScore } from '../../numbers/double.ts';
 import { parsePosition } from '../../numbers/integer.ts';
 import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.ts';
 import { INVALID_CURSOR, NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
@@ -163,8 +164,9 @@ export function zscan(context: Context, args: readonly string[]): Reply | Pausin
   if ('kind' in options) return options;
   const items: string[] = [];
   if (set.encoding === 'listpack') {
+    const format = context.level < REDIS_8_LEVEL ? formatScore : formatNumber;
     set.visit(0, set.size, (member, score) => {
-      if (options.glob.matches(member)) items.push(member, formatScore(score));
+      if (options.glob.matches(member)) items.push(member, format(score));
     });
     return options.glob.refusal ?? ['0', items];
   }

@@ -11,6 +11,7 @@ import { PENDING_CLAIM, reweighted, STREAM_CLAIM, withSetup } from '../../execut
 import { ONE_KEY } from '../../execution/key-places.ts';
 import { firstStep, inSteps } from '../../execution/steps.ts';
 import type { WorkMeter } from '../../execution/work-meter.ts';
+import { REDIS_8_LEVEL } from '../../level.ts';
 import { parsePosition } from '../../numbers/integer.ts';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
@@ -19,7 +20,7 @@ import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group
 import { FIRST_ID, formatId, type StreamId } from '../../values/stream/stream-id.ts';
 import type { StreamValue } from '../../values/stream/stream-value.ts';
 import { type Held, held } from '../collection-access.ts';
-import { isLongNewName, LONG_NAME, noteGiven, seeConsumer } from './see-consumer.ts';
+import { isLongNewName, LONG_NAME, noteGiven, seeConsumer, seeIdleConsumer } from './see-consumer.ts';
 import { entryReply, INVALID_ID, isStreamId, parseId, parseRangeStart } from './stream-arguments.ts';
 import { noKeyOrGroup } from './xpending.ts';
 
@@ -138,6 +139,7 @@ function* claimEach(
     group.deliver(id, { consumer: consumer.name, deliveredMs: claim.deliveredMs, deliveries });
     replies.push(claimedReply(value, id, claim.idsOnly));
   }
+  if (consumer === undefined && context.level >= REDIS_8_LEVEL) seeConsumer(context, entry.key, group, name);
   store.afterChange(entry);
   return replies;
 }
@@ -214,6 +216,8 @@ function* claimIdle(
     }
     context.store.afterChange(entry);
   }
+  if (found.length === 0 && context.level >= REDIS_8_LEVEL)
+    seeIdleConsumer(context, entry, group, claim.name);
   return [formatId(next), replies, gone.map(formatId)];
 }
 

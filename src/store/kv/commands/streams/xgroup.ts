@@ -9,6 +9,7 @@ import { WRONG } from '../../execution/context.ts';
 import { STREAM_GROUP } from '../../execution/costs.ts';
 import { firstStep, inSteps } from '../../execution/steps.ts';
 import { XGROUP_EVENTS } from '../../key-event-names.ts';
+import { REDIS_8_LEVEL } from '../../level.ts';
 import { parsePosition } from '../../numbers/integer.ts';
 import { CHANGED_IN_A_STEP } from '../../pausing.ts';
 import { NOT_AN_INTEGER, unknownSubcommand, WRONG_TYPE, wrongArity } from '../../replies/error-replies.ts';
@@ -59,6 +60,14 @@ const HELP = [
 
 export const noSuchGroup = (group: string, key: string): ErrorReply =>
   error(`NOGROUP No such consumer group '${group}' for key name '${key}'`);
+
+/** A group cannot have read more entries than the stream has ever had. */
+const entriesReadOf = (
+  { level }: Context,
+  stream: StreamValue,
+  { entriesRead }: GroupOptions,
+): number | null =>
+  entriesRead === null || level < REDIS_8_LEVEL ? entriesRead : Math.min(entriesRead, stream.entriesAdded);
 
 interface GroupOptions {
   createsStream: boolean;
@@ -126,7 +135,7 @@ function xgroup(context: Context, args: readonly string[]): Reply | PausingReply
     if (typeof id !== 'string') return id;
     return change(() => {
       group.lastId = id;
-      group.entriesRead = options.entriesRead;
+      group.entriesRead = entriesReadOf(context, value, options);
       return OK;
     });
   }

@@ -5,6 +5,7 @@
  */
 
 import type { KeyPositions } from '../../execution/key-places.ts';
+import { REDIS_8_LEVEL } from '../../level.ts';
 import { parsePosition } from '../../numbers/integer.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR } from '../../replies/error-replies.ts';
 import { type ErrorReply, error } from '../../replies/reply.ts';
@@ -13,6 +14,8 @@ export interface ReadArguments {
   /** Timeout of BLOCK in ms; 0: no timeout; null: BLOCK was not given. */
   blockMs: number | null;
   count: number;
+  /** CLAIM: the read first takes the pending entries that have been idle for this long. Null: CLAIM was not given. */
+  claimMs: number | null;
   group: { readonly name: string; readonly consumer: string } | null;
   /** NOACK: delivered entries do not become pending. */
   acknowledgesItself: boolean;
@@ -25,15 +28,27 @@ const UNBALANCED = error(
 const NO_GROUP_OPTION = error('ERR Missing GROUP option for XREADGROUP');
 const TIMEOUT_INVALID = error('ERR timeout is not an integer or out of range');
 const TIMEOUT_NEGATIVE = error('ERR timeout is negative');
+const IDLE_INVALID = error('ERR min-idle-time is not an integer or out of range');
+const IDLE_NEGATIVE = error('ERR min-idle-time must be a positive integer');
 
 const groupOnly = (option: string): ErrorReply =>
   error(`ERR The ${option} option is only supported by XREADGROUP. You called XREAD instead.`);
 
+function unbalanced(ofGroup: boolean): ErrorReply {
+  const [name, ids] = ofGroup ? ['xreadgroup', "ID or '>'"] : ['xread', "ID, '+', or '$'"];
+  return error(`ERR Unbalanced '${name}' list of streams: for each stream key an ${ids} must be specified.`);
+}
+
 /** @param args arguments without the command name */
-export function parseReadArguments(args: readonly string[], ofGroup: boolean): ReadArguments | ErrorReply {
+export function parseReadArguments(
+  args: readonly string[],
+  ofGroup: boolean,
+  level: number,
+): ReadArguments | ErrorReply {
   const parsed: ReadArguments = {
     blockMs: null,
     count: Number.POSITIVE_INFINITY,
+    claimMs: null,
     group: null,
     acknowledgesItself: false,
     streams: [],
@@ -50,6 +65,12 @@ export function parseReadArguments(args: readonly string[], ofGroup: boolean): R
       if (!ofGroup) return groupOnly('GROUP');
       parsed.group = { name: next, consumer: args[at + 2] ?? '' };
       at += 2;
+    } else if (option === 'CLAIM' && next !== undefined && level >= REDIS_8_LEVEL) {
+      if (!ofGroup) return groupOnly('CLAIM');
+      parsed.claimMs = parsePosition(next);
+      if (parsed.claimMs === null) return IDLE_INVALID;
+      if (parsed.claimMs < 0) return IDLE_NEGATIVE;
+      at++;
     } else if ((option === 'BLOCK' || option === 'COUNT') && next !== undefined) {
       const value = parsePosition(next);
       if (option === 'COUNT') {
@@ -66,7 +87,7 @@ export function parseReadArguments(args: readonly string[], ofGroup: boolean): R
   if (at >= args.length) return SYNTAX_ERROR;
   const words = args.slice(at + 1);
   const half = words.length / 2;
-  if (!Number.isInteger(half)) return UNBALANCED;
+  if (!Number.isInteger(half)) return level < REDIS_8_LEVEL ? UNBALANCED : unbalanced(ofGroup);
   if (ofGroup && parsed.group === null) return NO_GROUP_OPTION;
   parsed.streams = words.slice(0, half).map((key, i) => ({ key, after: words[half + i] ?? '' }));
   return parsed;

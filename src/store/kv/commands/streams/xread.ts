@@ -4,11 +4,13 @@
  * @module
  */
 
+import { violated } from '../../assert.ts';
 import type { Command, Context, PausingReply } from '../../execution/command.ts';
 import { WRONG } from '../../execution/context.ts';
 import { reweighted, STREAM, STREAM_WRITE } from '../../execution/costs.ts';
 import { RESULT_TOO_LARGE } from '../../execution/entry-budget.ts';
 import { firstStep, gather, inSteps } from '../../execution/steps.ts';
+import { REDIS_8_LEVEL } from '../../level.ts';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
 import { WRONG_TYPE } from '../../replies/error-replies.ts';
 import { type ErrorReply, error, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
@@ -25,7 +27,7 @@ import {
 } from '../../values/stream/stream-id.ts';
 import type { StreamValue } from '../../values/stream/stream-value.ts';
 import { hasUnread, returnedOf } from './returned-entries.ts';
-import { isLongNewName, LONG_NAME, noteGiven, seeConsumer } from './see-consumer.ts';
+import { isLongNewName, LONG_NAME, noteGiven, seeConsumer, seeIdleConsumer } from './see-consumer.ts';
 import { entryReply, INVALID_ID, parseId } from './stream-arguments.ts';
 import { repliesOf } from './xrange.ts';
 import { KEYS_BEHIND_STREAMS, parseReadArguments, type ReadArguments } from './xread-arguments.ts';
@@ -34,10 +36,11 @@ import { UNREAD_COMMAND, WAITING_GROUP_READ, WAITING_READ } from './xread-waitin
 const NEW_ONLY = error(
   'ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
 );
-const END_IS_MEANINGLESS = error(
-  'ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by ' +
-    'specifying a proper ID, or use the > ID to get new messages. The $ ID would just return an empty result set.',
-);
+const meaningless = (id: string): ErrorReply =>
+  error(
+    `ERR The ${id} ID is meaningless in the context of XREADGROUP: you want to read the history of this consumer by ` +
+      `specifying a proper ID, or use the > ID to get new messages. The ${id} ID would just return an empty result set.`,
+  );
 
 /** A stream that the command reads. `value` is undefined if the key is missing. */
 interface Wanted {
@@ -60,6 +63,7 @@ function resolve(context: Context, { streams, group, count }: ReadArguments): re
       );
     }
     if (group !== null && isLongNewName(context, value?.group(group.name), group.consumer)) return LONG_NAME;
+    if (group !== null && after === '+' && context.level >= REDIS_8_LEVEL) return meaningless(after);
     const id = parseAfter(after, value, group !== null);
     if (typeof id !== 'string') return id;
     if (value !== undefined && value.size > 0)
@@ -71,7 +75,7 @@ function resolve(context: Context, { streams, group, count }: ReadArguments): re
 }
 
 function parseAfter(text: string, value: StreamValue | undefined, ofGroup: boolean): StreamId | ErrorReply {
-  if (text === '$') return ofGroup ? END_IS_MEANINGLESS : (value?.lastId ?? FIRST_ID);
+  if (text === '$') return ofGroup ? meaningless(text) : (value?.lastId ?? FIRST_ID);
   if (text === '>') return ofGroup ? LAST_ID : NEW_ONLY;
   if (text === '+' && !ofGroup) return beforeLast(value);
   return parseId(text) ?? INVALID_ID;
@@ -89,7 +93,7 @@ function beforeLast(value: StreamValue | undefined): StreamId {
 const hasAfter = (value: StreamValue, after: StreamId): boolean => (value.last()?.id ?? FIRST_ID) > after;
 
 function xread(context: Context, args: readonly string[]): Reply | PausingReply {
-  const parsed = parseReadArguments(args, false);
+  const parsed = parseReadArguments(args, false, context.level);
   if ('kind' in parsed) return parsed;
   const wanted = resolve(context, parsed);
   if ('kind' in wanted) return wanted;
@@ -113,7 +117,7 @@ function* readNew(wanted: readonly Wanted[], count: number): PausingReply {
 }
 
 function xreadgroup(context: Context, args: readonly string[]): Reply | PausingReply {
-  const parsed = parseReadArguments(args, true);
+  const parsed = parseReadArguments(args, true, context.level);
   if ('kind' in parsed) return parsed;
   const wanted = resolve(context, parsed);
   if ('kind' in wanted) return wanted;
@@ -127,26 +131,24 @@ function* deliver(context: Context, wanted: readonly Wanted[], parsed: ReadArgum
     const entry = context.store.getForWrite(key);
     if (value === undefined || group === undefined || entry === undefined) continue;
     const isHistory = after !== LAST_ID;
-    const isNothing = !isHistory && !hasUnread(context, value, group);
-    // As in Redis 7.2, the consumer is created even if there is no entry for it. An existing consumer without new entries leaves the stream
-    // unchanged.
-    const isKnown = group.consumer(parsed.group?.consumer ?? '') !== undefined;
-    if (isNothing && (isKnown || context.level < 3)) continue;
-    context.store.beforeChange(entry);
-    const consumer = seeConsumer(context, key, group, parsed.group?.consumer ?? '');
-    if (isNothing) {
-      context.store.afterChange(entry);
+    const name = parsed.group?.consumer ?? '';
+    const idle = isHistory ? [] : idleEntries(context, value, group, parsed);
+    if (!isHistory && idle.length === 0 && !hasUnread(context, value, group)) {
+      // As in Redis 7.2, the consumer is created even if there is no entry for it.
+      if (context.level >= 3) seeIdleConsumer(context, entry, group, name);
       continue;
     }
-    const reader = { context, group, consumer };
-    items.push(
-      key,
-      yield* isHistory ? deliverAgain(value, reader, after, parsed.count) : deliverNew(value, reader, parsed),
-    );
+    context.store.beforeChange(entry);
+    const reader = { context, group, consumer: seeConsumer(context, key, group, name) };
+    if (isHistory) items.push(key, yield* deliverAgain(value, reader, after, parsed.count));
+    else if (parsed.claimMs === null) items.push(key, yield* deliverNew(value, reader, parsed));
+    else items.push(key, yield* claimAndDeliver(value, reader, idle, parsed));
     context.store.afterChange(entry);
   }
   return items.length === 0 ? NULL_ARRAY : { kind: 'named', items };
 }
+
+type EntryReply = ReturnType<typeof entryReply>;
 
 interface Reader {
   readonly context: Context;
@@ -159,8 +161,8 @@ function deliverReturned(
   value: StreamValue,
   { context, group, consumer }: Reader,
   { count, acknowledgesItself }: ReadArguments,
-): Reply[] {
-  const replies: Reply[] = [];
+): EntryReply[] {
+  const replies: EntryReply[] = [];
   const returned = returnedOf(context, group);
   if (returned === undefined) return replies;
   for (const [id] of returned.pending.copy().from(FIRST_ID)) {
@@ -175,7 +177,11 @@ function deliverReturned(
   return replies;
 }
 
-function* deliverNew(value: StreamValue, reader: Reader, parsed: ReadArguments): Pausing<readonly Reply[]> {
+function* deliverNew(
+  value: StreamValue,
+  reader: Reader,
+  parsed: ReadArguments,
+): Pausing<readonly EntryReply[]> {
   const { context, group, consumer } = reader;
   const { count, acknowledgesItself } = parsed;
   const { nowMs } = context;
@@ -192,6 +198,47 @@ function* deliverNew(value: StreamValue, reader: Reader, parsed: ReadArguments):
     if (replies.length % CHANGED_IN_A_STEP === 0) yield* context.pauseHalfDone();
   }
   return replies;
+}
+
+/** Returns the pending entries that CLAIM takes, longest idle first. The returned entries of blocked clients count as new. */
+function idleEntries(
+  context: Context,
+  value: StreamValue,
+  group: ConsumerGroup,
+  { claimMs, count }: ReadArguments,
+): readonly StreamId[] {
+  const idle: StreamId[] = [];
+  if (claimMs === null) return idle;
+  const returned = returnedOf(context, group)?.name;
+  for (const [id, { consumer, deliveredMs }] of group.byDeliveryTime()) {
+    if (idle.length === count || context.nowMs - deliveredMs < claimMs) break;
+    context.meter.work++;
+    if (consumer !== returned && value.entry(id) !== undefined) idle.push(id);
+  }
+  return idle;
+}
+
+/** With CLAIM, each entry also shows its idle time and its earlier deliveries. */
+function* claimAndDeliver(
+  value: StreamValue,
+  reader: Reader,
+  idle: readonly StreamId[],
+  parsed: ReadArguments,
+): Pausing<readonly Reply[]> {
+  const { context, group, consumer } = reader;
+  const { nowMs } = context;
+  const replies: Reply[] = [];
+  if (idle.length > 0) noteGiven(context, group, consumer);
+  for (const id of idle) {
+    const { deliveredMs, deliveries } = group.pending.get(id) ?? violated('a claimed entry is pending');
+    group.deliver(id, { consumer: consumer.name, deliveredMs: nowMs, deliveries: deliveries + 1 });
+    const entry = value.entry(id) ?? violated('a claimed entry exists');
+    replies.push([...entryReply(entry), nowMs - deliveredMs, deliveries]);
+    if (replies.length % CHANGED_IN_A_STEP === 0) yield* context.pauseHalfDone();
+  }
+  const count = parsed.count - replies.length;
+  const fresh = count > 0 ? yield* deliverNew(value, reader, { ...parsed, count }) : [];
+  return replies.concat(fresh.map(entry => [...entry, 0, 0]));
 }
 
 /** Returns the entries that this consumer has received but not acknowledged. A deleted entry has no fields. */
@@ -251,7 +298,8 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     traits: ['returns-elements', 'delivers-entries'],
     readsPending: namesPendingId,
     summary: 'Delivers entries to a consumer of a group, or waits for entries',
-    difference: 'Of the reads that return no entries, only the first resets `idle` in XINFO.',
+    difference:
+      'With CLAIM, a blocked client looks for idle entries after each quarter of the idle time, at most every 0.1 s and at least every second.',
     waiting: WAITING_GROUP_READ,
     ...inSteps(xreadgroup),
   },

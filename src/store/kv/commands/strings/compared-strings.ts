@@ -1,5 +1,5 @@
 /**
- * DIGEST, DELEX and MSETEX, as in Redis 8.4.
+ * DIGEST, DELEX and MSETEX, as in Redis 8.4, and DELIFEQ, as in Valkey 9.0.
  *
  * @module
  */
@@ -52,6 +52,11 @@ function delex({ store, level }: Context, args: readonly string[]): Reply {
   }
   store.delete(key, entry);
   return entry === undefined ? 0 : 1;
+}
+
+function delifeq(context: Context, [key = '', value = '']: readonly string[]): Reply {
+  const reply = delex(context, [key, 'IFEQ', value]);
+  return reply === NOT_A_STRING ? WRONG_TYPE : reply;
 }
 
 interface Options {
@@ -145,6 +150,19 @@ export const COMPARED_STRING_COMMANDS: readonly Command[] = [
     keys: ONE_KEY,
     summary: 'Removes a key if its value or digest matches a condition',
     execute: delex,
+  },
+  {
+    name: 'delifeq',
+    opcode: 930,
+    arity: 3,
+    cost: BY_ARGUMENTS,
+    keyFlags: 'RM delete',
+    growth: 'never',
+    access: 'write',
+    family: 'string',
+    keys: ONE_KEY,
+    summary: 'Removes a key if it has the given value',
+    execute: delifeq,
   },
   {
     name: 'msetex',

@@ -3,10 +3,12 @@
  *
  * @module
  */
+
+import { violated } from '../../assert.ts';
 import type { Tracked } from '../collection.ts';
 import { hashText, mix, mixNumber } from '../content-hash.ts';
 import { IdMap } from './id-map.ts';
-import type { StreamId } from './stream-id.ts';
+import { FIRST_ID, type StreamId } from './stream-id.ts';
 
 /** A pending entry. It is never changed, only replaced, because the group, its consumer and their copies share the same object. */
 export interface Pending {
@@ -58,6 +60,8 @@ export class ConsumerGroup {
   /** Hash over the pending entries and all consumers. */
   #hash = 0;
   #nameBytes = 0;
+  /** The pending ids by `timeKeyOf`. Null until a command needs this order. It follows from `pending`, so it is no part of the state. */
+  #byTime: IdMap<StreamId> | null = null;
   /** Null unless the changes are tracked. */
   #saved: Saved | null = null;
 
@@ -92,6 +96,16 @@ export class ConsumerGroup {
   /** Returns the consumers sorted by name, as Redis lists them. */
   consumers(): readonly Consumer[] {
     return [...this.#consumers.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  /** Returns the pending entries by the time of their last delivery, and then by id. The group must not change during the iteration. */
+  *byDeliveryTime(): Generator<readonly [StreamId, Pending]> {
+    if (this.#byTime === null) {
+      this.#byTime = new IdMap();
+      for (const [id, pending] of this.pending.from(FIRST_ID)) this.#byTime.set(timeKeyOf(id, pending), id);
+    }
+    for (const [, id] of this.#byTime.from('' as StreamId))
+      yield [id, this.pending.get(id) ?? violated('an ordered entry is pending')];
   }
 
   /** See `Collection.track`. */
@@ -178,6 +192,7 @@ export class ConsumerGroup {
     for (const [id, pending] of consumer.pending.from('' as StreamId)) {
       this.#savePending(id, pending);
       this.pending.delete(id);
+      this.#byTime?.delete(timeKeyOf(id, pending));
       this.#hash = (this.#hash - pendingHash(id, pending)) | 0;
     }
     this.#consumers.delete(consumer.name);
@@ -191,9 +206,11 @@ export class ConsumerGroup {
     this.#savePending(id, before);
     if (before !== undefined) {
       this.#hash = (this.#hash - pendingHash(id, before)) | 0;
+      this.#byTime?.delete(timeKeyOf(id, before));
       if (before.consumer !== pending.consumer) this.#pendingOf(before.consumer).delete(id);
     }
     this.pending.set(id, pending);
+    this.#byTime?.set(timeKeyOf(id, pending), id);
     this.#pendingOf(pending.consumer).set(id, pending);
     this.#hash = (this.#hash + pendingHash(id, pending)) | 0;
   }
@@ -204,6 +221,7 @@ export class ConsumerGroup {
     if (pending === undefined) return false;
     this.#savePending(id, pending);
     this.pending.delete(id);
+    this.#byTime?.delete(timeKeyOf(id, pending));
     this.#pendingOf(pending.consumer).delete(id);
     this.#hash = (this.#hash - pendingHash(id, pending)) | 0;
     return true;
@@ -215,6 +233,10 @@ export class ConsumerGroup {
     return consumer.pending;
   }
 }
+
+/** Sorts like the pair of time and id. A time that RESTORE has given may be negative. */
+const timeKeyOf = (id: StreamId, { deliveredMs }: Pending): StreamId =>
+  (Math.max(0, deliveredMs).toString(36).padStart(13, '0') + id) as StreamId;
 
 function consumerHash({ name, seenMs, givenMs }: Consumer): number {
   const seen = mixNumber(mix(3, hashText(name)), seenMs);

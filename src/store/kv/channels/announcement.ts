@@ -7,7 +7,15 @@
  *
  * @module
  */
-import type { SubscriptionKind } from './subscriptions.ts';
+
+/**
+ * `channel` and `pattern` belong to SUBSCRIBE and PSUBSCRIBE. `shard` belongs to SSUBSCRIBE: a shard channel is separate from a channel of
+ * the same name.
+ */
+export type SubscriptionKind = 'channel' | 'pattern' | 'shard';
+
+/** Prefix of the channels that carry the events of the cluster. No message of a client reaches them. */
+export const CLUSTER_CHANNELS = '__cluster__:';
 
 /** A channel, pattern or shard channel: the letter of its kind, followed by its name. */
 export type Topic = string;
