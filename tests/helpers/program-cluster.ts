@@ -18,7 +18,7 @@ import {
 
 const NODES = 3;
 /** The programs log in with this password, and get only the role `read-write`. */
-const PASSWORD = 'password-of-the-programs';
+export const PASSWORD = 'password-of-the-programs';
 const ADMIN = { username: 'admin', password: 'password-of-the-admin' };
 /** After this time a program has started its work. */
 const WORKING_MS = 400;
