@@ -231,7 +231,7 @@ function assertTotals(calls: Calls, { text, screen, page, json }: ReturnType<typ
     gapMs,
     'ms longest gap',
   );
-  assertShows(page, unknown, 'unknown outcomes');
+  assertShows(page, unknown, unknown === 1 ? 'unknown outcome' : 'unknown outcomes');
 }
 
 function assertParts(calls: Calls, { text, page, json }: ReturnType<typeof outputsOf>): void {

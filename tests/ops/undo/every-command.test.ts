@@ -20,9 +20,10 @@ filled.runAll([
 const SNAPSHOT = takeChunks(filled.machine, 2 ** 20);
 
 /** The samples leave out these forms, which often find nothing to do. */
-const OTHER_FORMS = `set string v xx;set string v nx;getex string exat 1;delex string3 ifeq abc;persist string3;expire list 0;hexpire hash 0 fields 1 m2
+const OTHER_FORMS = `set string v xx;set string v nx;getex string exat 1;delex string3 ifeq abc;delifeq string3 abc;persist string3;expire list 0;hexpire hash 0 fields 1 m2
 hsetex hash fxx fields 1 m2 5;xack stream g 1-0;xackdel stream g ids 1 2-0;xtrim stream maxlen 0;xgroup destroy stream g;zadd zset xx 9 m1
-copy list list db 1;move list 1;swapdb 0 2;flushdb;sunionstore set none;renamenx a n;msetnx a 1 new 1`;
+copy list list db 1;move list 1;swapdb 0 2;flushdb;sunionstore set none;renamenx a n;msetnx a 1 new 1
+xreadgroup group g other claim 0 streams stream >`;
 const CALLS: readonly Words[] = [
   ...COMMANDS.filter(({ family }) => family !== 'raft').flatMap(({ name }) =>
     words(SAMPLES[name] ?? '')
@@ -127,12 +128,17 @@ test('only a command that the mistake has misled is a conflict', () => {
       'lpop list;blpop list 1;lmove list other left left;spop set;xreadgroup group g c streams stream >;srem set none;xack stream g 9-0;set string3 v ifeq other;del none;swapdb 3 4;sort list alpha',
     ).map(each => [each, ''] as const),
     [inScript(['rpop', 'list']), ''],
+    [inScript(['blpop', 'list', '0']), ''],
+    [inScript(['time']), ''],
+    [['xreadgroup', 'group', 'g', 'other', 'claim', '0', 'streams', 'stream', '>'], ''],
     [inScript(['get', 'none']), ''],
     [script("redis.call('get', 'string') while true do end"), ''],
     [script("if not redis.call('rpop', 'list') then redis.call('set', 'idle', 1) end"), '0 list'],
     [inScript(['get', 'string']), '0 string'],
     [inScript(['scan', '0', 'match', 'zset*']), '0 zset,0 zset3'],
     [['xack', 'stream', 'g', '1-0'], '0 stream'],
+    [['delifeq', 'string3', 'other'], ''],
+    [['delifeq', 'string3', 'abc'], '0 string3'],
     [['set', 'string', 'v', 'xx'], '0 string'],
     [['sunionstore', 'union', 'set3'], '0 set3'],
   ] as const)

@@ -103,6 +103,11 @@ for (const command of COMMANDS.filter(({ family }) => family !== 'raft')) {
     );
     implies(has('changes-databases'), changed.length > 0 && written.length === 0, 'changes-databases');
     implies(has('deletes-key'), old !== undefined && next === undefined, 'deletes-key');
+    implies(
+      has('deletes-if-equal'),
+      typeof old === 'string' && !args.includes(old) && isKept,
+      'deletes-if-equal',
+    );
     implies(has('sets-expiry'), isKept && changed.includes(first), 'sets-expiry');
     implies(has('replaces-string'), typeof next === 'string' && args.includes(next), 'replaces-string');
     implies(has('replaces-element'), !isKept && growth === 0, 'replaces-element');
@@ -158,5 +163,11 @@ for (const command of COMMANDS.filter(({ family }) => family !== 'raft')) {
     assert.deepEqual(found.sort(), changed.sort(), 'the dry run');
   });
 }
+
+test('XREADGROUP reads pending entries with an id or with CLAIM', () => {
+  const reads = (line: string) => commandNamed('xreadgroup')?.readsPending?.(line.split(' '));
+  const lines = ['group g claim streams s >', 'group g c streams s 0', 'group g c claim 5 streams s >'];
+  assert.deepEqual(lines.map(reads), [false, true, true]);
+});
 
 test.run();

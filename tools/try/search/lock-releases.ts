@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { isCommandWith } from '../../../src/store/kv/command-facts.ts';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.ts';
+import { mayCompare } from '../../../src/store/kv/execution/usage.ts';
 import { isSameActor, type ProgramCall, sharesKey } from './calls.ts';
 import { isOneOperation } from './own-calls.ts';
 import { takesLock } from './plan-extra-orders.ts';
@@ -16,7 +18,7 @@ export const isDelete = ({ main, transaction }: ProgramCall): boolean =>
 const storedValueOf = ({ main, event }: ProgramCall): string | null =>
   commandNamed(main.name)?.stores?.(event.args.slice(1))?.value ?? null;
 
-/** Whether the next write to the key is a script that gets the value which this call has stored. */
+/** Whether the next write to the key compares the key with the value which this call has stored. */
 export function isFreedByToken(take: ProgramCall, calls: readonly ProgramCall[]): boolean {
   const token = storedValueOf(take);
   const later = calls.slice(calls.indexOf(take) + 1);
@@ -24,7 +26,8 @@ export function isFreedByToken(take: ProgramCall, calls: readonly ProgramCall[])
     call => call.isWrite && sharesKey(call, take) && !isCommandWith(call.main.name, 'sets-expiry'),
   );
   if (token === null || release === undefined) return false;
-  return scriptOf(release) !== '' && release.event.args.slice(3).includes(token);
+  const command = commandNamed(release.main.name) ?? {};
+  return mayCompare(command) && release.event.args.slice(scriptOf(release) === '' ? 2 : 3).includes(token);
 }
 
 /**

@@ -11,6 +11,7 @@
  * - `reads-values`: returns the values of fields, the scores of members or an item of a list, and keeps them.
  * - `replaces-string`: stores whole strings, whatever the keys held before.
  * - `deletes-key`: removes keys and returns nothing of their content.
+ * - `deletes-if-equal`: can remove a key only if it has a given value.
  * - `sets-expiry`: only changes when a key expires.
  * - `adds-elements`: adds elements to a collection.
  * - `replaces-element`: overwrites an item of a list.
@@ -33,6 +34,7 @@ export type Trait =
   | 'reads-values'
   | 'replaces-string'
   | 'deletes-key'
+  | 'deletes-if-equal'
   | 'sets-expiry'
   | 'adds-elements'
   | 'replaces-element'
@@ -81,3 +83,7 @@ export interface Usage {
 }
 
 export const hasTrait = ({ traits }: Usage, trait: Trait): boolean => traits?.includes(trait) === true;
+
+/** Whether a call can compare a value with one of its arguments before it deletes the key, as the safe release of a lock does. */
+export const mayCompare = (usage: Usage): boolean =>
+  usage.script !== undefined || hasTrait(usage, 'deletes-if-equal');

@@ -264,10 +264,14 @@ function* deliverAgain(
   return replies;
 }
 
-/** XREADGROUP returns new entries for the id `>`, and pending entries after any other id. */
-function namesPendingId(args: readonly string[]): boolean {
-  const streams = args.slice(args.findIndex(arg => arg.toLowerCase() === 'streams') + 1);
-  return streams.slice(streams.length / 2).some(id => id !== '>');
+/** XREADGROUP returns new entries for the id `>`, and pending entries after any other id or with CLAIM. */
+function readsPending(args: readonly string[]): boolean {
+  const at = args.findIndex(arg => arg.toLowerCase() === 'streams');
+  const streams = args.slice(at + 1);
+  return (
+    args.slice(3, at).some(arg => /^claim$/i.test(arg)) ||
+    streams.slice(streams.length / 2).some(id => id !== '>')
+  );
 }
 
 export const STREAM_READ_COMMANDS: readonly Command[] = [
@@ -296,7 +300,7 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     family: 'stream',
     keys: { ...KEYS_BEHIND_STREAMS, specification: 'STREAMS:4 -1,1,2' },
     traits: ['returns-elements', 'delivers-entries'],
-    readsPending: namesPendingId,
+    readsPending,
     summary: 'Delivers entries to a consumer of a group, or waits for entries',
     difference:
       'With CLAIM, a blocked client looks for idle entries after each quarter of the idle time, at most every 0.1 s and at least every second.',

@@ -140,6 +140,7 @@ export const COMPARED_STRING_COMMANDS: readonly Command[] = [
   },
   {
     name: 'delex',
+    traits: ['deletes-if-equal'],
     opcode: 621,
     arity: -2,
     cost: COMPARED_DELETE,
@@ -153,6 +154,7 @@ export const COMPARED_STRING_COMMANDS: readonly Command[] = [
   },
   {
     name: 'delifeq',
+    traits: ['deletes-if-equal'],
     opcode: 930,
     arity: 3,
     cost: BY_ARGUMENTS,

@@ -432,6 +432,11 @@ test('a late holder is no culprit when a script compares his number, when he wro
     judge(late('lock', release))[0]?.text ?? '',
     /its holder may have continued while 8 held the lock$/,
   );
+  for (const compared of ['delifeq lock 7', 'delex lock ifeq 7'])
+    assert.match(
+      judge(late('lock', compared))[0]?.text ?? '',
+      /its holder may have continued while 8 held the lock$/,
+    );
   const [deleted] = judge(late('lock', 'del lock'));
   assert.is(deleted?.level, 'wrong');
   assert.match(

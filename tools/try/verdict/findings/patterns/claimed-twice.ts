@@ -9,7 +9,7 @@
 
 import { actorOf } from '../../../../../src/contract/calls/recorded-call.ts';
 import { isEmptyReply } from '../../../../../src/contract/calls/recorded-reply.ts';
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { hasTrait, mayCompare } from '../../../../../src/store/kv/execution/usage.ts';
 import { groupBy } from '../../../search/grouping.ts';
 import { isOfTest } from '../../../search/own-calls.ts';
 import type { Ruling } from '../../rules.ts';
@@ -127,8 +127,9 @@ function lockUseOf(claim: Claim, operations: readonly ProgramOperation[]): LockU
     .filter(each => each.isWrite && shareKey(each, write) && !isSingle(each, 'sets-expiry'));
   const release = later.find(({ call }) => actorOf(call) === actorOf(write.call)) ?? later[0];
   if (release === undefined || token === null) return 'no';
-  const isScriptWithToken = release.commands.some(
-    ({ command, args }) => command.family === 'scripting' && args.slice(2).includes(token),
+  const hasToken = release.commands.some(
+    ({ command, args }) =>
+      mayCompare(command) && args.slice(command.script === undefined ? 1 : 2).includes(token),
   );
   const removesKey = effectsOf(operations, [release])
     .get(release)
@@ -136,7 +137,7 @@ function lockUseOf(claim: Claim, operations: readonly ProgramOperation[]): LockU
   if (removesKey !== true || (isOfTest(release.call) && !isOfTest(write.call))) return 'no';
   const hasTtl = write.commands.some(({ command, args }) => command.ttlMs?.(args) != null);
   const isOneOperation = write.call.testLine !== undefined && belongTogether(write.call, release.call);
-  return isScriptWithToken || isOneOperation || (onlyAsksIfPresent(claim) && hasTtl) ? 'lock' : 'maybe';
+  return hasToken || isOneOperation || (onlyAsksIfPresent(claim) && hasTtl) ? 'lock' : 'maybe';
 }
 
 function conditionalFormOf(write: ProgramOperation): string {

@@ -10,7 +10,7 @@
 import { plainCount } from '../../../../../src/base/text/count.ts';
 import { isInteger } from '../../../../../src/contract/calls/recorded-reply.ts';
 import { wordText } from '../../../../../src/contract/calls/word-text.ts';
-import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
+import { hasTrait, mayCompare } from '../../../../../src/store/kv/execution/usage.ts';
 import type { Ruling } from '../../rules.ts';
 import { designOf, weightOf } from '../designs/designs.ts';
 import { isExecuted, onlyCommand, type ProgramOperation, shareKey, storedBy } from '../operation.ts';
@@ -52,7 +52,7 @@ export function lockOvertime(record: ProgramRecord): readonly Ruling[] {
     // A plain DEL has found a lock, although the client's own lock had expired.
     const isOthers =
       isInteger(release.call.reply, 1) &&
-      release.commands.every(({ command }) => command.family !== 'scripting') &&
+      release.commands.every(({ command }) => !mayCompare(command)) &&
       !later.some(({ operation }) => own.includes(operation));
     const did = [
       ...(late.length === 0 ? [] : [`made ${plainCount(late.length, 'write')}`]),
@@ -75,12 +75,12 @@ export function lockOvertime(record: ProgramRecord): readonly Ruling[] {
   });
 }
 
-/** Finds the release of a lock: by the same client, or by a script that receives the token. */
+/** Finds the release of a lock: by the same client, or by a call that receives the token. */
 const releaseOf = (record: ProgramRecord, { operation, key, token }: Hold): ProgramOperation | undefined =>
   record.nextAfter(operation, ({ call, commands }) =>
     commands.some(({ command, args }) => {
       if (!args.includes(key)) return false;
-      if (command.family === 'scripting') return args.includes(token);
+      if (mayCompare(command)) return args.includes(token);
       return hasTrait(command, 'deletes-key') && call.connection === operation.call.connection;
     }),
   );

@@ -9,6 +9,7 @@
  */
 
 import { actorOf } from '../../../../../src/contract/calls/recorded-call.ts';
+import { mayCompare } from '../../../../../src/store/kv/execution/usage.ts';
 import { isUnknown } from '../../../search/unknown-command.ts';
 import type { Ruling } from '../../rules.ts';
 import { sendsAgain } from '../client-library.ts';
@@ -122,7 +123,7 @@ function isTakenBack(record: ProgramRecord, first: ProgramOperation, second: Pro
   if (value == null) return false;
   const removes = (write: ProgramOperation): boolean =>
     (isDeletion(write) && !isTaken(write)) ||
-    write.commands.some(({ command, args }) => command.family === 'scripting' && args.includes(value));
+    write.commands.some(({ command, args }) => mayCompare(command) && args.includes(value));
   return record.operations
     .slice(record.placeOf(first) + 1, record.placeOf(second))
     .filter(each => each.isAnswered && shareKey(each, first) && actorOf(each.call) === actorOf(second.call))
