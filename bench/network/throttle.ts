@@ -7,8 +7,8 @@ import { Transform } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const PACKET_BYTES = 1460;
-/** Timers fire late, so the link may make up for this much idle time. */
-const BURST_MS = 20;
+/** The link may make up for this much idle time, as a token bucket does. */
+const BURST_MS = 50;
 
 export class Throttle {
   bytesPerSecond = Number.POSITIVE_INFINITY;
@@ -24,18 +24,16 @@ export class Throttle {
     return stream;
   }
 
+  /** A timer that fires late within a chunk costs no bandwidth, because the next packets make up for it. */
   async #pass(chunk: Buffer, stream: Transform): Promise<void> {
+    this.#freeAtMs = Math.max(this.#freeAtMs, performance.now() - BURST_MS);
     for (let at = 0; at < chunk.length; at += PACKET_BYTES) {
       const packet = chunk.subarray(at, at + PACKET_BYTES);
-      await this.#turn(packet.length);
+      this.#freeAtMs += (1000 * packet.length) / this.bytesPerSecond;
+      const waitMs = this.#freeAtMs - performance.now();
+      if (waitMs > 0) await sleep(waitMs);
+      this.bytes += packet.length;
       stream.push(packet);
     }
-  }
-
-  async #turn(bytes: number): Promise<void> {
-    const nowMs = performance.now();
-    this.#freeAtMs = Math.max(this.#freeAtMs, nowMs - BURST_MS) + (1000 * bytes) / this.bytesPerSecond;
-    if (this.#freeAtMs > nowMs) await sleep(this.#freeAtMs - nowMs);
-    this.bytes += bytes;
   }
 }

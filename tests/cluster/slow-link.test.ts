@@ -67,4 +67,19 @@ for (const needs of ['log', 'snapshot'] as const) {
     }));
 }
 
+test('a backlog of large entries, each of which fills the link for long, costs no election', () =>
+  withVirtualCluster({ config, nodes: 5 }, async cluster => {
+    await run(cluster, 'transfer 0', 'wait until converged', 'kill 2');
+    for (let key = 0; key < 40; key++) await cluster.put('hot', 'v'.repeat(80_000));
+    const { term } = await cluster.status();
+    await run(cluster, 'wait 1s', 'bandwidth * * 1MB/s', 'revive 2', 'expect converged within 5s');
+    assert.equal((await cluster.status()).term, term);
+  }));
+
+test('jitter does not keep the window small', () =>
+  withVirtualCluster({ config: { ...config, snapshotEntries: 300 } }, async cluster => {
+    await miss(cluster, '2', 'snapshot');
+    await run(cluster, 'delay 0 2 1ms 200ms', 'revive 2', 'expect converged within 3s');
+  }));
+
 test.run();
