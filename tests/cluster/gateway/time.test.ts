@@ -1,4 +1,4 @@
-/** @module Tests the order of TIME over the nodes of a cluster. */
+/** @module Tests TIME and random numbers over the nodes of a cluster. */
 import '../../helpers/virtual/clock.ts';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -55,6 +55,17 @@ test(
     const replies = await (await connect(follower)).multi().time().eval(SCRIPT, 0).time().exec();
     const [first = 0, ...others] = replies?.map(([, reply]) => microsOf(reply)) ?? [];
     assert.deepEqual(others, [first, first]);
+  }),
+);
+
+test(
+  'read-only scripts draw other random numbers at each node',
+  inCluster(async ({ connect }) => {
+    const clients = await Promise.all([0, 1, 2].map(node => connect(node)));
+    const draws = clients.flatMap(client =>
+      Array.from({ length: 50 }, () => client.call('EVAL_RO', 'return math.random(2^30)', 0)),
+    );
+    assert.equal(new Set(await Promise.all(draws)).size, 150);
   }),
 );
 

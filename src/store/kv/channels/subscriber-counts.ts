@@ -25,16 +25,23 @@ interface NodeCounts {
   hash: number;
 }
 
+/** This many matches of a pattern take some milliseconds. */
+const MATCHES_AT_ONCE = 65_536;
+
 const noCounts = (): NodeCounts => ({ counts: new Map(), patterns: new Map(), outdated: new Set(), hash: 0 });
 
 export class SubscriberCounts {
   /** Only nodes with subscribers. */
   readonly #nodes = new Map<number, NodeCounts>();
-  /** Work of all pattern matches so far. */
-  readonly meter = { work: 0 };
+  #matches = 0;
 
   get isEmpty(): boolean {
     return this.#nodes.size === 0;
+  }
+
+  /** Number of counts of all nodes. */
+  get size(): number {
+    return this.#nodes.values().reduce((sum, { counts }) => sum + counts.size, 0);
   }
 
   /** The nodes with subscribers. */
@@ -71,11 +78,11 @@ export class SubscriberCounts {
   }
 
   /** Number of deliveries that a message to this channel has. */
-  receiversOf(channel: string): number {
+  receiversOf(channel: string, keepAlive?: () => void): number {
     let total = this.countOf('channel', channel);
     for (const { counts, patterns } of this.#nodes.values()) {
-      this.meter.work += patterns.size;
       for (const [topic, glob] of patterns) {
+        if (++this.#matches % MATCHES_AT_ONCE === 0) keepAlive?.();
         glob.renew();
         if (glob.matches(channel)) total += counts.get(topic) ?? 0;
       }
@@ -86,7 +93,6 @@ export class SubscriberCounts {
   /** A name appears once for each node that has subscribers of it. */
   names(kind: SubscriptionKind): readonly string[] {
     const topics = [...this.#nodes.values()].flatMap(({ counts }) => [...counts.keys()]);
-    this.meter.work += topics.length;
     return topics.filter(topic => kindOf(topic) === kind).map(nameOf);
   }
 
@@ -120,7 +126,7 @@ export class SubscriberCounts {
     outdated.delete(topic);
     if (count > 0) {
       counts.set(topic, count);
-      if (kindOf(topic) === 'pattern') patterns.set(topic, new Glob(nameOf(topic), true, this.meter));
+      if (kindOf(topic) === 'pattern') patterns.set(topic, new Glob(nameOf(topic)));
     } else {
       counts.delete(topic);
       patterns.delete(topic);

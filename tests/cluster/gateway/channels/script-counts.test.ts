@@ -28,6 +28,16 @@ test(
   }),
 );
 
+test(
+  'the patterns of other clients do not make a script exceed its limit',
+  inCluster(async ({ leader, follower, connect }) => {
+    await (await connect(follower)).psubscribe(...Array.from({ length: 1000 }, (_, at) => `user:${at}:*`));
+    const script =
+      "for i = 1, 3000 do redis.call('publish', 'jobs', i) end return redis.call('publish', 'user:7:a', 'x')";
+    assert.equal(await (await connect(leader)).eval(script, 0), 1);
+  }),
+);
+
 for (const victim of ['leader', 'follower'] as const) {
   test(
     `scripts forget the subscribers of a dead ${victim}, and the idle cluster then writes nothing`,

@@ -25,7 +25,7 @@ const FIRST_SEED = testSeed();
 const [TOGETHER, ALONE] = isLong ? [500, 50] : isLongOrSearch ? [150, 10] : [50, 4];
 
 /** No two correct stores give the same reply to these commands, and only Valkey has DELIFEQ. */
-const NOT_DRAWN = ['delifeq', 'memory', 'randomkey'];
+const NOT_DRAWN = ['memory', 'randomkey', 'delifeq'];
 
 const seedsFrom = (first: number, count: number): readonly number[] =>
   Array.from({ length: count }, (_, at) => first + at);

@@ -80,6 +80,16 @@ test('blocking commands run in a script without blocking', () => {
   );
 });
 
+test('a group cannot have read more entries than its stream has had', () => {
+  const { run } = open();
+  run('xadd s 1-0 f v');
+  for (const line of ['create s g $', 'setid s g $', 'create t g $ mkstream'])
+    run(`xgroup ${line} entriesread 100`);
+  assert.match(JSON.stringify(run('xinfo groups s')), /"entries-read",1,"lag",0/);
+  run('xgroup create s h $ entriesread 100');
+  assert.doesNotMatch(JSON.stringify([run('xinfo groups s'), run('xinfo groups t')]), /100/);
+});
+
 test('DELIFEQ removes only a string with the given value', () => {
   const { run } = open();
   run('set k v');

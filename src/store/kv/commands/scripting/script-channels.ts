@@ -5,7 +5,6 @@
  * @module
  */
 import { CLUSTER_CHANNELS, type SubscriptionKind } from '../../channels/announcement.ts';
-import type { SubscriberCounts } from '../../channels/subscriber-counts.ts';
 import type { Context } from '../../execution/command.ts';
 import { Glob } from '../../glob.ts';
 import { SUBSCRIBER_COUNT_LEVEL } from '../../level.ts';
@@ -26,7 +25,10 @@ export function publish(context: Context, args: readonly string[], isShard: bool
   publishMessage(context, channel, message, isShard);
   if (context.level < SUBSCRIBER_COUNT_LEVEL) return 0;
   if (isShard) return context.subscribers.countOf('shard', channel);
-  return channel.startsWith(CLUSTER_CHANNELS) ? 0 : charged(context, counts => counts.receiversOf(channel));
+  // The script pays nothing for matching the patterns, as for the delivery. Otherwise other clients could make it exceed its limit.
+  return channel.startsWith(CLUSTER_CHANNELS)
+    ? 0
+    : context.subscribers.receiversOf(channel, context.keepAlive);
 }
 
 export function pubsub(context: Context, [subcommand, ...args]: readonly string[]): Reply {
@@ -57,21 +59,14 @@ function channels(
 ): Reply {
   if (surplus.length > 0) return WRONG_NUMBER;
   const names = [...namesOf(context, kind)].sort();
-  const glob = new Glob(pattern, true, context.subscribers.meter);
-  const found = charged(context, () => names.filter(glob.matches));
+  const meter = { work: 0 };
+  const glob = new Glob(pattern, true, meter);
+  const found = names.filter(glob.matches);
+  context.runner.machine.takeSteps(meter.work);
   return glob.refusal ?? found;
 }
 
-const namesOf = (context: Context, kind: SubscriptionKind): ReadonlySet<string> =>
-  new Set(charged(context, counts => counts.names(kind)));
-
-/** The script pays for the names that a count has searched. */
-function charged<Result>(
-  { subscribers, runner }: Context,
-  count: (counts: SubscriberCounts) => Result,
-): Result {
-  const before = subscribers.meter.work;
-  const result = count(subscribers);
-  runner.machine.takeSteps(STEPS_OF_A_NAME * (subscribers.meter.work - before));
-  return result;
+function namesOf({ subscribers, runner }: Context, kind: SubscriptionKind): ReadonlySet<string> {
+  runner.machine.takeSteps(STEPS_OF_A_NAME * subscribers.size);
+  return new Set(subscribers.names(kind));
 }

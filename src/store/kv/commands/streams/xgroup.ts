@@ -124,7 +124,7 @@ function xgroup(context: Context, args: readonly string[]): Reply | PausingReply
     if (typeof id !== 'string') return id;
     if (group !== undefined) return GROUP_EXISTS;
     return change(() => {
-      value.setGroup(name, new ConsumerGroup(id, options.entriesRead));
+      value.setGroup(name, new ConsumerGroup(id, entriesReadOf(context, value, options)));
       return OK;
     });
   }
@@ -176,7 +176,7 @@ function createInNewStream(
   const value = new StreamValue();
   const id = parseLast(last, value);
   if (typeof id !== 'string') return id;
-  value.setGroup(name, new ConsumerGroup(id, options.entriesRead));
+  value.setGroup(name, new ConsumerGroup(id, entriesReadOf(context, value, options)));
   context.store.put(key, value);
   return OK;
 }

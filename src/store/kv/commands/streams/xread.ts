@@ -303,7 +303,7 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     readsPending,
     summary: 'Delivers entries to a consumer of a group, or waits for entries',
     difference:
-      'With CLAIM, a blocked client looks for idle entries after each quarter of the idle time, at most every 0.1 s and at least every second.',
+      'With CLAIM, a blocked client looks for idle entries after each quarter of the idle time, at most every 0.1 s and at least every second. Each look is a write.',
     waiting: WAITING_GROUP_READ,
     ...inSteps(xreadgroup),
   },
