@@ -12,6 +12,8 @@ import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { trimMalloc } from './trim-malloc.ts';
 
 const HAS_NO_REDUCER = 'raftkv:no-memory-reducer';
+/** The experimental features of Node.js that a check uses. */
+const STEPS = ['vm.measureMemory', 'node:ffi'] as const;
 const CHECK_MS = 4_000;
 /** Share of the time between two checks below which a thread is idle. */
 const IDLE_UTILIZATION = 0.1;
@@ -30,12 +32,14 @@ const isMuchMore = (bytes: number, than: number): boolean =>
 export function replaceMemoryReducer(): void {
   // By default, V8 keeps the shapes that optimized code uses for only two collections.
   setFlagsFromString('--no-memory-reducer --retain-maps-for-n-gc=1000');
-  setEnvironmentData(HAS_NO_REDUCER, true);
+  // All threads share one flag for each step that has failed.
+  setEnvironmentData(HAS_NO_REDUCER, new Int32Array(new SharedArrayBuffer(4 * STEPS.length)));
 }
 
 /** Does nothing in a thread that has V8's memory reducer. */
 export function collectWhenIdle(checkMs = CHECK_MS): void {
-  if (getEnvironmentData(HAS_NO_REDUCER) !== true) return;
+  const hasFailed = getEnvironmentData(HAS_NO_REDUCER);
+  if (!(hasFailed instanceof Int32Array)) return;
   let lastUse = performance.eventLoopUtilization();
   let lowestBytes = heldBytes();
   const check = async (): Promise<void> => {
@@ -46,14 +50,30 @@ export function collectWhenIdle(checkMs = CHECK_MS): void {
     if (isIdle && collectionsLeft > 0) {
       collectionsLeft--;
       // This starts an incremental collection. `gc()` would stop a node with a large heap for so long that it loses its leadership.
-      await measureMemory({ execution: 'eager' });
-      trimMalloc();
+      await tryStep('vm.measureMemory', hasFailed, () => measureMemory({ execution: 'eager' }));
+      await tryStep('node:ffi', hasFailed, trimMalloc);
       lowestBytes = heldBytes();
     }
     lastUse = performance.eventLoopUtilization();
     timer.refresh();
   };
   const timer = setTimeout(() => void check(), checkMs).unref();
+}
+
+/** A later Node.js may change an experimental feature. All nodes become idle together, so an error must not end their threads. */
+async function tryStep(
+  name: (typeof STEPS)[number],
+  hasFailed: Int32Array,
+  step: () => unknown,
+): Promise<void> {
+  const place = STEPS.indexOf(name);
+  if (Atomics.load(hasFailed, place) === 1) return;
+  try {
+    await step();
+  } catch (error) {
+    if (Atomics.exchange(hasFailed, place, 1) === 1) return;
+    process.emitWarning(`${name} has failed, so raftkv returns less memory while it is idle: ${error}`);
+  }
 }
 
 /** Returns a function to which a store reports the size of its data. A deletion leaves garbage although the heap does not grow. */

@@ -42,6 +42,26 @@ test('an idle thread frees its garbage, keeps its optimized code, and prints no 
   assert.equal(result, ['optimized', '']);
 });
 
+const BROKEN_STEPS = {
+  'node:ffi': "process.getBuiltinModule = () => ({ dlopen() { throw new TypeError('changed'); } })",
+  'vm.measureMemory': `process.getBuiltinModule('node:vm').measureMemory = async () => { gc(); throw new Error('changed'); };
+    process.getBuiltinModule('node:module').syncBuiltinESMExports()`,
+};
+
+for (const [name, breakStep] of Object.entries(BROKEN_STEPS)) {
+  // Only Linux uses node:ffi.
+  if (name === 'node:ffi' && process.platform !== 'linux') continue;
+  test(`an error of ${name} gives one warning, and ends no thread`, () => {
+    const start = `${breakStep}; replaceMemoryReducer(); collectWhenIdle(50)`;
+    const [last = '', warnings = ''] = afterBurst(start, name === 'node:ffi' ? 3 : 1);
+    assert.match(last, /optimized|cold/);
+    assert.equal(
+      warnings.match(/\S+ has failed.*changed/g)?.map(line => line.split(' ')[0]),
+      [name],
+    );
+  });
+}
+
 test("V8's own way to reduce memory would discard that code", () =>
   assert.equal(afterBurst("setTimeout(gc, 0, { type: 'major', flavor: 'last-resort' })", 1), ['cold', '']));
 
