@@ -153,6 +153,19 @@ withEtcd('a subscriber is disconnected if the key of its gateway disappears', as
   await until('the end of the connection', () => subscriber.status === 'end');
 });
 
+withEtcd('during a stall, a new subscriber gets an error that names the cause', async () => {
+  const client = await connect('h/');
+  await insist(client, 'before');
+  for (const member of [0, 1, 2]) etcd.signal(member, 'SIGSTOP');
+  try {
+    const reply = await client.subscribe('news').then(String, String);
+    assert.match(reply, /CLUSTERDOWN etcd has not taken the subscription: ./, reply);
+    await until('the end of the connection', () => client.status === 'end');
+  } finally {
+    for (const member of [0, 1, 2]) etcd.signal(member, 'SIGCONT');
+  }
+});
+
 withEtcd('PUBLISH fails without a majority', async () => {
   const client = await connect('d/');
   await Promise.all([etcd.kill(0), etcd.kill(1)]);

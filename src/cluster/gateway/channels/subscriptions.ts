@@ -31,7 +31,8 @@ export interface Subscriber {
   withholdOutput(): number;
   releaseOutput(section: number): void;
   /** Closes the connection. @param why completes "closed client 1, …". Default: the client reads too slowly. */
-  cutOff(why?: string): void;
+  /** @param error replaces the withheld output */
+  cutOff(why?: string, error?: string): void;
 }
 
 export type { SubscriptionKind };

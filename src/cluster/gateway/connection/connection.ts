@@ -267,13 +267,21 @@ export class Connection implements ConnectedClient {
     if (!isAnswerDue) this.#services.tracking.notify(tracking);
   }
 
-  cutOff(why?: string): void {
+  cutOff(why?: string, error?: string): void {
     if (this.#socket.destroyed) return;
     if (why === undefined) this.#services.metrics.slowReadersClosed++;
     this.#services.log(
       `closed client ${this.state.id}, ${why ?? `which reads too slowly: ${this.outputBytes} bytes were unread`}`,
     );
-    this.destroy();
+    if (error === undefined || this.#output.blocked) this.destroy();
+    else this.#endWithError(error);
+  }
+
+  #endWithError(error: string): void {
+    this.#endedBy = 'node';
+    this.#output.flush();
+    if (this.#socket.writable) this.#socket.write(`-${error.replace(/[\r\n]/g, ' ')}\r\n`);
+    this.#end();
   }
 
   resume(): void {

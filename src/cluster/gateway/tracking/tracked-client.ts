@@ -35,7 +35,7 @@ export interface CachingClient {
   /** Sends the changed keys as soon as no reply is outstanding that could contain an older value. */
   sendInvalidations(): void;
   /** Closes the connection of a client that reads too slowly. */
-  cutOff(why?: string): void;
+  cutOff(why?: string, error?: string): void;
 }
 
 export interface TrackingOptions {

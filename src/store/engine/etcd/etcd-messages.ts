@@ -60,7 +60,8 @@ export class EtcdMessages implements MessageBus {
   }
 
   obstacleTo(topics: readonly Topic[]): string | null {
-    return this.#revision !== null && this.#presence.has(interestIn(topics)) ? null : this.#presence.problem;
+    if (this.#revision !== null && this.#presence.has(interestIn(topics))) return null;
+    return `etcd has not taken the subscription: ${this.#presence.problem}`;
   }
 
   async listen(listener: MessageListener): Promise<void> {
