@@ -117,7 +117,7 @@ export const startCellCluster = async (
   );
   const access = asksForCredentials ? clientAccess(config, process.env) : {};
   const start = await loadStart(engine, threads);
-  const cluster = await start({ ...options, config });
+  const cluster = await start({ ...options, config, isThrowaway: true });
   const status = await cluster.status();
   // The test would take a bug of the start for an earlier one.
   const [bugs] = status.bugs ?? [];

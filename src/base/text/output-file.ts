@@ -189,7 +189,7 @@ const reasonOf = (error: unknown): string => {
 };
 
 /** Returns the beginning of a file, or an empty text if the file is not readable. It may still be writable. */
-function startOf(path: string): string {
+export function startOf(path: string): string {
   try {
     const file = openSync(path, 'r');
     try {

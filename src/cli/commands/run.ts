@@ -13,6 +13,7 @@ import { EXIT_FAILED, EXIT_INTERRUPTED, InvalidOperation } from '../../base/cons
 import { holdVerdict, print, printJson, printResult, releaseVerdict } from '../../base/console/terminal.ts';
 import { onInterrupt } from '../../base/system/interrupts.ts';
 import { plainCount } from '../../base/text/count.ts';
+import { messageOf } from '../../base/text/errors.ts';
 import { outputFile, outputFileOf, reportFolder } from '../../base/text/output-file.ts';
 import { freeScriptPath, writeScriptFile } from '../../base/text/output-script.ts';
 import { languageSummary } from '../../cluster/chaos/language/summary.ts';
@@ -30,7 +31,7 @@ import { type FinishedRun, junitCaseOf, reportOf, runJson, verdictText } from '.
 import { runOnNewCluster } from '../run/script-run.ts';
 import { searchSeeds, searchText } from '../run/seed-search.ts';
 import { type ShrunkScript, shrinkScript } from '../run/shrink-script.ts';
-import { writeJunit, writeReports } from '../run/write-reports.ts';
+import { writeReports, writeRunJunit } from '../run/write-reports.ts';
 
 interface RunFlags extends InputFlags {
   readonly seed?: number;
@@ -116,7 +117,20 @@ export const runCommand = (): Command =>
     .option('--json', 'print JSON, one object per script')
     .option('--quiet', 'print only the verdicts')
     .addHelpText('after', () => `\n${languageSummary()}`)
-    .action(run);
+    .action(runWithJunit);
+
+/** A run that ends without a verdict must not leave the passing file of an earlier one. */
+async function runWithJunit(paths: readonly string[], flags: RunFlags): Promise<void> {
+  const fail = (failure: string): void => {
+    const ofRun = { name: paths.join(' '), elapsedMs: 0, failure, details: failure };
+    if (flags.report !== undefined) writeRunJunit(flags.report, [ofRun]);
+  };
+  fail('the run has not ended');
+  await run(paths, flags).catch(error => {
+    fail(messageOf(error));
+    throw error;
+  });
+}
 
 const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => {
   const files = readInputs(paths, flags);
@@ -140,8 +154,9 @@ const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => 
   }
   if (flags.report !== undefined) {
     const page = writeReports(flags.report, results);
-    writeJunit(flags.report, cases);
-    if (!flags.json) print(`report: ${page}`);
+    const junit = basename(writeRunJunit(flags.report, cases));
+    const remark = junit === 'junit.xml' ? '' : ` (with ${junit}, because junit.xml is that of raftkv try)`;
+    if (!flags.json) print(`report: ${page}${remark}`);
   }
   if (interrupt.signal.aborted) process.exitCode = EXIT_INTERRUPTED;
   else if (passed < files.length) process.exitCode = EXIT_FAILED;

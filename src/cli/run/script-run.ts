@@ -82,6 +82,7 @@ async function onRealCluster(file: ScriptFile, settings: RunSettings): Promise<S
     config: file.config,
     seed,
     threads,
+    isThrowaway: true,
     ...(trace !== undefined && { traceFile: trace }),
   });
   const beforeVerdict = node === undefined ? () => askNodes(cluster, settings.signal) : undefined;

@@ -7,7 +7,7 @@
 
 import { join } from 'node:path';
 import { reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.ts';
-import { type JunitCase, junitXml } from '../../harness/report/junit.ts';
+import { type JunitCase, writeJunit } from '../../harness/report/junit.ts';
 import {
   type ScriptResult,
   scriptPage,
@@ -35,8 +35,10 @@ const folderNames = (results: readonly ScriptResult[]): readonly string[] => {
   });
 };
 
-export const writeJunit = (directory: string, cases: readonly JunitCase[]): void =>
-  writeOutputFile(join(directory, 'junit.xml'), junitXml('raftkv run', cases), 'umask');
+export function writeRunJunit(directory: string, cases: readonly JunitCase[]): string {
+  makeDirectory(directory);
+  return writeJunit(directory, 'raftkv run', cases, 'umask');
+}
 
 /** @returns the page to open first */
 export const writeReports = (directory: string, results: readonly ScriptResult[]): string => {

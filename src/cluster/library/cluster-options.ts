@@ -82,7 +82,7 @@ export interface ClusterOptions {
   readonly users?: readonly UserAccount[];
   /** The database in which clients of the gateways begin. Default: 0. */
   readonly firstDatabase?: number;
-  /** @internal If true, the store imitates a Redis for tests, and accepts SAVE although it keeps nothing. */
+  /** @internal If true, the store serves only a test, and accepts SAVE although it keeps nothing. */
   readonly isThrowaway?: boolean;
   /** Maximum heap size of each node. A node that exceeds it crashes and is restarted. Default: its share of the machine's memory. */
   readonly maxHeapMb?: number;

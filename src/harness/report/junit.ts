@@ -1,8 +1,16 @@
 /**
- * Formats results as a JUnit file, which CI servers show in their list of tests.
+ * Writes results as a JUnit file, which CI servers show in their list of tests.
  *
  * @module
  */
+import { join } from 'node:path';
+import {
+  hasContent,
+  outputFile,
+  type Readers,
+  startOf,
+  writeOutputFile,
+} from '../../base/text/output-file.ts';
 import { escapeHtml } from './html.ts';
 
 export interface JunitCase {
@@ -27,7 +35,9 @@ ${outcome}
 </testcase>`;
 }
 
-export function junitXml(suite: 'raftkv try' | 'raftkv run', cases: readonly JunitCase[]): string {
+type Suite = 'raftkv try' | 'raftkv run';
+
+function junitXml(suite: Suite, cases: readonly JunitCase[]): string {
   const failures = cases.filter(({ failure }) => failure !== null).length;
   const totalMs = cases.reduce((sum, { elapsedMs }) => sum + elapsedMs, 0);
   const counts = `tests="${cases.length}" failures="${failures}" ${timeOf(totalMs)}`;
@@ -38,4 +48,18 @@ ${cases.map(each => caseXml(suite, each)).join('\n')}
 </testsuite>
 </testsuites>
 `;
+}
+
+/** Leaves the `junit.xml` of the other command alone, because a CI server would miss its failures. Returns the path. */
+export function writeJunit(
+  directory: string,
+  suite: Suite,
+  cases: readonly JunitCase[],
+  readers: Readers,
+): string {
+  const usual = join(directory, 'junit.xml');
+  const isTaken = hasContent(usual) && !startOf(usual).includes(`<testsuites name="${suite}"`);
+  const path = isTaken ? outputFile(join(directory, `junit-${suite.split(' ')[1]}.xml`), 'junit') : usual;
+  writeOutputFile(path, junitXml(suite, cases), readers);
+  return path;
 }

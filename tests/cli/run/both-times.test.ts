@@ -38,6 +38,13 @@ const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
     'publish news done',
     'expect messages of ann are done within 20s',
   ],
+  'a script may ask for a snapshot in the words of Redis': [
+    'put a 1',
+    'BGSAVE',
+    'expect snapshot > 0',
+    'SAVE',
+    'BGREWRITEAOF',
+  ],
   'a follower with a full disk serves reads': ['let f = follower', 'disk $f full', 'put a 2', 'via $f get a'],
   'a disk fault outlasts a restart': [
     'disk 2 eio',

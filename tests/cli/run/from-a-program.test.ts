@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import { COMMAND_NAMES } from '../../../src/cluster/chaos/language/command-table.ts';
 import { CONDITION_FORMS } from '../../../src/cluster/chaos/language/form.ts';
+import { writeJunit } from '../../../src/harness/report/junit.ts';
 import { runScript, type ScriptOptions } from '../../../src/index.ts';
 import { raftkv } from '../../helpers/serve.ts';
 
@@ -64,6 +65,31 @@ test('--report writes one JUnit test for each script, and replaces its own file'
   assert.match(
     xml,
     /bad\.chaos" line="3">\n<failure message="FAIL: expected value of a is 2; seen: a is &lt;b&gt;&amp;/,
+  );
+});
+
+test('--report leaves no passing JUnit file after a syntax error', () => {
+  const report = join(folder, 'mistake');
+  for (const text of [FAILOVER, 'kil 1'])
+    raftkv('run', saved('edited.chaos', text), '--simulated', '--report', report);
+  assert.match(readFileSync(join(report, 'junit.xml'), 'utf8'), /failures="1"[\s\S]*perhaps kill/);
+});
+
+test('--report keeps the JUnit file of try', () => {
+  const report = mkdtempSync(join(folder, 'shared-'));
+  writeJunit(
+    report,
+    'raftkv try',
+    [{ name: 'worker', elapsedMs: 1, failure: 'a job was lost', details: '' }],
+    'umask',
+  );
+  const { code, stdout } = raftkv('run', saved('good.chaos', FAILOVER), '--simulated', '--report', report);
+  assert.equal(code, 0);
+  assert.match(stdout, /junit-run\.xml/);
+  assert.match(readFileSync(join(report, 'junit.xml'), 'utf8'), /a job was lost/);
+  assert.match(
+    readFileSync(join(report, 'junit-run.xml'), 'utf8'),
+    /name="raftkv run" tests="1" failures="0"/,
   );
 });
 

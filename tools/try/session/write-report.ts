@@ -13,7 +13,7 @@ import {
 } from '../../../src/base/text/output-file.ts';
 import { jsonWithoutSecrets } from '../../../src/base/text/secrets.ts';
 import { runMetadataOf } from '../../../src/harness/report/collect-metadata.ts';
-import { junitXml } from '../../../src/harness/report/junit.ts';
+import { type JunitCase, writeJunit } from '../../../src/harness/report/junit.ts';
 import { type CoverageGrid, tryPage } from '../../../src/harness/report/try-page.ts';
 import { makeDirectory } from '../../../src/store/storage/disk/make-directory.ts';
 import { type Coverage, coverageText, type StepResult } from '../search/coverage.ts';
@@ -51,7 +51,7 @@ export function writeReport(
     writeExactFile(join(directory, name), lines.join(''), 'owner');
   }
   writeJsonFile(join(directory, 'summary.json'), result, readers);
-  writeOutputFile(join(directory, 'junit.xml'), junitOf(result), readers);
+  writeJunit(directory, 'raftkv try', [junitCaseOf(result)], readers);
 }
 
 const MAX_RECORDS = 10;
@@ -71,11 +71,11 @@ function gridOf(coverage: Coverage): CoverageGrid {
   };
 }
 
-/** Returns a file with one test, named after the program. Risks do not make this test fail; they are in its output. */
-function junitOf(result: TryResult): string {
+/** Returns one test, named after the program. Risks do not make this test fail; they are in its output. */
+function junitCaseOf(result: TryResult): JunitCase {
   const { command: name, elapsedMs } = result;
   const failure = result.failure ?? result.doubt;
   const source = failure === null ? null : sourceOf(result);
   const place = source === null ? undefined : placeIn(source);
-  return junitXml('raftkv try', [{ name, elapsedMs, failure, details: wholeText(result), place }]);
+  return { name, elapsedMs, failure, details: wholeText(result), place };
 }
