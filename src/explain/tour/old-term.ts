@@ -2,8 +2,8 @@
  * Scene: an entry of an older term is not committed by counting its copies (figure 8 of the Raft paper).
  *
  * Kills and filters bring the cluster into the state of the figure: an old entry is on a majority, but another node can
- * still win an election and replace the entry. Long writes follow that entry, so that one message holds all old entries except the
- * last one. This delays the entries that the leader writes in its new term. The picture shows no calls of the long writes.
+ * still win an election and replace the entry. Further writes follow that entry, and the leader's first window holds all of them except the
+ * last one. This delays the entries that the leader writes in its new term. The picture shows no calls of these writes.
  *
  * @module
  */
@@ -15,9 +15,10 @@ import type { ClusterStatus } from '../../contract/status/status.ts';
 import { nodesAre, writeAlone } from './moves.ts';
 import { leaderOf, membersOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.ts';
 
-/** Size of a long value. A longer value would become several entries. A message has room for 1 MiB, which is four of these entries. */
-const VALUE_BYTES = 250_000;
-const IN_ONE_MESSAGE = 4;
+/** A long value fills the first window of a follower that is behind (`SendWindow`). */
+const LONG_VALUE = 'x'.repeat(10_000);
+const LATER_VALUES = ['x', 'x', 'x', LONG_VALUE, LONG_VALUE];
+const IN_FIRST_WINDOW = LATER_VALUES.indexOf(LONG_VALUE) + 1;
 /** Delay of the disk, long enough to see an entry that is written but not acknowledged. */
 const SLOW_DISK_MS = 3_000;
 
@@ -48,9 +49,9 @@ function castOf(status: ClusterStatus, known: Pick<Cast, 'first' | 'index' | 'te
   return { ...known, rival, copies, bystanders };
 }
 
-/** Lets the first message with old entries reach `copies`, and blocks the leader before it sends another one. */
+/** Lets the first window of old entries reach `copies`, and blocks the leader before it sends more. */
 async function copyOldEntriesOnly(stage: Stage, { first, index, copies }: Cast): Promise<void> {
-  const last = index + IN_ONE_MESSAGE;
+  const last = index + IN_FIRST_WINDOW;
   for (const copy of copies) await stage.run(`disk ${copy} slow ${SLOW_DISK_MS}`);
   for (const copy of copies) await stage.run(`filter ${first} ${copy} AppendEntries off`);
   for (const copy of copies) {
@@ -94,7 +95,7 @@ export const OLD_TERM: Scene = {
           // A cluster that is used again may have the key from an interrupted scene.
           const { text } = await stage.ask('get tour:old', 'api');
           if (text.includes('draft')) await stage.ask('del tour:old', 'api');
-          const unseen = Array<string>(IN_ONE_MESSAGE + 1).fill(`put tour:filler ${'x'.repeat(VALUE_BYTES)}`);
+          const unseen = LATER_VALUES.map(value => `put tour:filler ${value}`);
           ({ node: first, index, term } = await writeAlone(stage, ['put tour:old draft'], { unseen }));
           await stage.run('wait 300ms', 'filter * * AppendEntries', `kill ${first}`);
           await stage.settled();
@@ -139,7 +140,7 @@ export const OLD_TERM: Scene = {
       {
         claims: () => [
           { node: first, is: 'leader', uncommitted: index },
-          ...players().copies.map(node => ({ node, lastIndex: index + IN_ONE_MESSAGE })),
+          ...players().copies.map(node => ({ node, lastIndex: index + IN_FIRST_WINDOW })),
         ],
         question: {
           text: () =>
