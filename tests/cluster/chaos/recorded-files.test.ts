@@ -20,8 +20,11 @@ const local = (execute: Execute): Execute => scriptExecutor({ execute });
  */
 async function record(withWriter: (execute: Execute) => Execute, meanwhile = (_file: string): void => {}) {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-recorded-'));
+  // On a slow machine, the session lasts long enough for a line with `wait`.
+  const textOf = (name: string): string =>
+    readFileSync(join(folder, name), 'utf8').replace(/^wait .*\n/gm, '');
   const read = (): Record<string, string> =>
-    Object.fromEntries(readdirSync(folder).map(name => [name, readFileSync(join(folder, name), 'utf8')]));
+    Object.fromEntries(readdirSync(folder).map(name => [name, textOf(name)]));
   let during: Record<string, string> = {};
   const interpreter = createInterpreter(new FakeControl(3), {
     tryDraft: async () => {

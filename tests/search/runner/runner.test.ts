@@ -107,7 +107,7 @@ test('the command exits with 0 only if a row has passed', () => {
 test('a row names the program that it lacks', () => {
   const programs = {
     'blocked-clients': 'redis-server 8',
-    'redis-scripts': 'redis-server 7',
+    'redis-scripts': 'redis-server 8',
     'lua-agreement': 'lua5.1',
     'etcd-engine': 'etcd',
   };
