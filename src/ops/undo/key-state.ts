@@ -46,6 +46,10 @@ export function isAlive(state: KeyState, clock: Clock): state is NonNullable<Key
   return state.deadlineMs === NO_DEADLINE || unixTimeOf(state.deadlineMs, state, clock) > clock.unixMs;
 }
 
+/** Whether the key would end by itself: it has a deadline, or each of its fields has one. */
+export const hasDeadline = ({ value, deadlineMs }: NonNullable<KeyState>): boolean =>
+  deadlineMs !== NO_DEADLINE || livingAt(value, Number.MAX_VALUE) === undefined;
+
 /** Returns what has not expired of a state, for the writer of `migrate`. Null if that is nothing. */
 export function recordOf(key: string, state: KeyState, clock: Clock): StoredRecord | null {
   if (!isAlive(state, clock)) return null;

@@ -8,11 +8,10 @@ import type { HostLog } from '../../cluster/data/host-log.ts';
 import { placeText } from '../../cluster/data/log-place.ts';
 import type { HistoryRange } from '../../cluster/data/log-timeline.ts';
 import { type StoredCommand, storedEntries } from '../../cluster/data/stored-entry.ts';
-import { NO_DEADLINE } from '../../store/kv/store/entry.ts';
 import { livingAt, typeOf, type Value, type ValueType } from '../../store/kv/values/value-types.ts';
 import { type ChangedKey, hasConflict, type Write } from './changed-key.ts';
 import type { HistoryReplay } from './history-replay.ts';
-import { isAlive, isSameState, stateOf } from './key-state.ts';
+import { hasDeadline, isAlive, isSameState, stateOf } from './key-state.ts';
 
 /** The first items of a list. */
 export interface Listed<Item> {
@@ -92,7 +91,7 @@ export function fateOf({ machine, mistake }: HistoryReplay, key: ChangedKey, wit
   const [{ before }, { clock }, now] = [key, mistake, stateOf(machine, key.database, key.key)];
   if (isSameState(now, before, clock)) return 'unchanged';
   if (!isAlive(before, clock)) return 'delete';
-  return withExpiring || isAlive(now, clock) || before.deadlineMs === NO_DEADLINE ? 'restore' : 'expiring';
+  return withExpiring || isAlive(now, clock) || !hasDeadline(before) ? 'restore' : 'expiring';
 }
 
 export const sortedCounts = (counts: ReadonlyMap<string, number>): Counts =>

@@ -101,6 +101,20 @@ test('a deleted key with a deadline is a conflict, and returns only on request',
   assert.deepEqual(await store.ask('MGET session revoked'), ['1', null]);
 });
 
+test('a deleted hash whose fields all had a deadline is a conflict too', async () => {
+  await store.send(
+    'HSETEX session EX 600 FIELDS 2 a 1 b 2',
+    'HSET cart a 1',
+    'HSETEX cart EX 600 FIELDS 1 b 2',
+  );
+  const selection = await mistake('DEL session cart');
+  const { plan } = await store.undo({ ...selection, apply: 'keep' });
+  assert.deepEqual([keysOf(plan.conflicts), plan.conflicts.expiring], ['session', 1]);
+  assert.deepEqual(await store.send('HLEN session', 'HLEN cart'), [0, 2]);
+  await store.undo({ ...selection, apply: 'keep', withExpiring: true });
+  assert.equal(await store.ask('HLEN session'), 2);
+});
+
 test('a hash whose fields have all expired by mistake returns without a conflict', async () => {
   await store.ask('HSET cart a 1 b 2');
   const selection = await mistake('HPEXPIRE cart 20 FIELDS 2 a b');
