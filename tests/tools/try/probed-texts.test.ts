@@ -14,6 +14,7 @@ test('each spelling of a plain write replaces its texts', () => {
   for (const line of ['hset k f 5', 'hmset k f 5', 'hsetex k fxx ex 9 fields 1 f 5', 'zadd k xx ch 5.0 f'])
     assert.equal(replaced(line), 'k.f=5', line);
   assert.equal(replaced('mset a 1 b 2'), 'a.=1 b.=2');
+  assert.equal(replaced('LSET k 3 5'), 'k.3=5');
 });
 
 test('an atomic or guarded write replaces nothing', () => {
@@ -28,6 +29,8 @@ test('a read tells which item of its reply has a text', () => {
     ['mget a k', null, 1],
     ['hgetex k persist fields 2 e f', 'f', 1],
     ['zmscore k e f', 'f', 1],
+    ['lindex k 3', '3', 0],
+    ['lindex k 2', '3', undefined],
     ['hgetall k', 'f', 'after-field'],
     ['hget k e', 'f', undefined],
     ['hvals k', 'f', undefined],

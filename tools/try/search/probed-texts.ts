@@ -1,5 +1,6 @@
 /**
- * Finds the texts that a call replaces or reads, with dry runs on made-up values. A text is a string, the value of a field or the score of a member.
+ * Finds the texts that a call replaces or reads, with dry runs on made-up values. A text is a string, the value of a field, the score of a member
+ * or an item of a list.
  *
  * @module
  */
@@ -15,7 +16,7 @@ import { memoized } from './grouping.ts';
 
 export interface TextPlace {
   readonly key: string;
-  /** The field or member. Null for a string. */
+  /** The field, member or index. Null for a string. */
   readonly field: string | null;
 }
 
@@ -58,6 +59,11 @@ const runOn = (command: Command, args: readonly string[], valueAt: (key: string)
 export function replacedTexts([name = '', ...args]: readonly string[]): readonly (TextPlace & {
   readonly text: string;
 })[] {
+  if (isCommandWith(name, 'replaces-element')) {
+    // A dry run would need a list as long as the index.
+    const [key = '', field = '', text] = args;
+    return text === undefined ? [] : [{ key, field, text }];
+  }
   const command = commandNamed(name);
   if (command?.access !== 'write' || !['string', 'hash', 'sorted-set'].includes(command.family)) return [];
   if (keysByUse(command, args).sources !== undefined) return [];
@@ -84,6 +90,8 @@ export const itemsReadBy = memoized(
   ([name = '', ...args]: readonly string[]): ((place: TextPlace) => number | 'after-field' | undefined) => {
     const command = commandNamed(name);
     if (command === undefined || !isCommandWith(name, 'reads-string', 'reads-values')) return () => undefined;
+    if (command.family === 'list')
+      return ({ key, field }) => (key === args[0] && field === args[1] ? 0 : undefined);
     const idOf = (key: string, field: string | null): string => JSON.stringify([key, field]);
     const ids: string[] = [];
     const { reply } = runOn(command, args, key =>
