@@ -132,11 +132,11 @@ function faultLines(faults: readonly LoggedFault[]): readonly string[] {
 }
 
 /** Returns the newest events of the nodes. The commands of the script are left out. */
-export const lastEventsOf = ({ status, elapsedMs }: ScriptOutcome) =>
+export const lastEventsOf = ({ status, statusAtMs }: ScriptOutcome) =>
   status.events
     .filter(({ detail }) => detail?.code !== 'command' && detail?.code !== 'random-fault')
     .slice(-MAX_EVENTS)
-    .map(({ atMs, node, text }) => ({ atMs: elapsedMs - (status.atMs - atMs), node, text }));
+    .map(({ atMs, node, text }) => ({ atMs: statusAtMs - (status.atMs - atMs), node, text }));
 
 function nodeRow(member: NodeStatus, status: ClusterStatus): readonly string[] {
   const { node, state, raft } = member;

@@ -88,6 +88,8 @@ export interface ScriptOutcome extends ScriptReport {
   readonly faults: readonly LoggedFault[];
   /** The cluster when the script ended. */
   readonly status: ClusterStatus;
+  /** The time of that status on the clock of the steps. */
+  readonly statusAtMs: number;
 }
 
 /** Of more faults and repairs, the outcome has the last ones. */
@@ -187,6 +189,7 @@ async function runWithClients(
   });
   if (options.beforeVerdict !== undefined) await options.beforeVerdict();
   const status = await look();
+  const statusAtMs = now() - startedAtMs;
   const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(direct) : null);
   disks.look(status);
   if (disks.isWatching) {
@@ -215,6 +218,7 @@ async function runWithClients(
     notes: notes.sort((a, b) => a.line - b.line),
     faults,
     status,
+    statusAtMs,
   };
 }
 

@@ -290,7 +290,7 @@ class ScriptParser {
     try {
       return parseTokens(tokens, this.#parseContext());
     } finally {
-      if (first?.toLowerCase() === 'let') this.#names.add(name);
+      if (first?.toLowerCase() === 'let') this.#names.add(name.replace(/=.*/s, ''));
       if (first?.toLowerCase() === 'as') this.#clients.add(name);
     }
   }

@@ -66,6 +66,11 @@ test('`at` and `config` take a space before a unit', () => {
   );
 });
 
+test('later lines can use a name that `let` has set without spaces', () => {
+  for (const line of ['let t=term', 'let t= term', 'let t =term', 'try let t=term'])
+    assert.is(commandsIn(parseScript(`${line}\nexpect term >= $t`).statements).length, 2, line);
+});
+
 test('only an offset without a unit gets a remark', () => {
   assert.equal(
     ['clock 1 +10 s', 'clock 1 +10', 'clock 1 +10 2'].map(line => remarkOn(line) !== null),
