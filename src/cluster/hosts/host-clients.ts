@@ -95,6 +95,10 @@ export class HostClients implements ClientsControl {
     return keys.map((_, at) => all.reduce((sum, counts) => sum + (counts?.[at] ?? 0), 0));
   }
 
+  hasWrites(): boolean {
+    return this.#local.hasWrites();
+  }
+
   countWrite(words: readonly string[]): void {
     this.#local.countWrite(words);
   }

@@ -210,7 +210,10 @@ export class Recorder {
 
   #newTake(context: ExecutionContext): Take {
     const header = headerOf(context, this.#config);
-    const hadKeys = context.control.status().nodes.some(({ keys }) => keys > 0);
+    const { control } = context;
+    // The status may be older than the first write.
+    const hadKeys =
+      control.clients.hasWrites?.() === true || control.status().nodes.some(({ keys }) => keys > 0);
     return {
       header,
       seed: context.seed,

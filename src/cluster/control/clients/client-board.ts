@@ -144,6 +144,10 @@ export class ClientBoard implements ClientsControl {
     return this.writes.of(keys);
   }
 
+  hasWrites(): boolean {
+    return this.writes.hasWrites;
+  }
+
   countWrite(words: readonly string[]): void {
     this.writes.count(words);
   }

@@ -29,6 +29,8 @@ export interface ClientsControl {
   writesOf?(keys: readonly string[]): Promise<readonly number[] | null>;
   /** Counts a command of the library or of the command language. The gateways count those of Redis clients. */
   countWrite?(words: readonly string[]): void;
+  /** Returns whether a client of this host has sent a write since the start. */
+  hasWrites?(): boolean;
   /** Returns calls of the last minutes. Recording starts with the first request. Absent if several hosts would have to reply. */
   recent?(count: number): Promise<RecentList>;
   /** Returns null if the call is not known (any more). */

@@ -13,6 +13,8 @@ const MAX_COUNT = 0xff_ff;
 const MIXERS = [0x9e37_79b1, 0x85eb_ca6b, 0xc2b2_ae35];
 /** The slot after the counts is 1 while the gateways count. */
 const IS_ON = 2 ** SLOT_BITS;
+/** The last slot is 1 after the first write, even if nobody has watched. */
+const HAS_WRITES = IS_ON + 1;
 
 /** Uses the hash FNV-1a. */
 function slotsOf(key: string): readonly number[] {
@@ -28,24 +30,31 @@ export class WriteCounts {
   readonly #watchers = new Set<string>();
   #wasOn = false;
 
-  constructor(shared = new SharedArrayBuffer((IS_ON + 1) * Uint16Array.BYTES_PER_ELEMENT)) {
+  constructor(shared = new SharedArrayBuffer((HAS_WRITES + 1) * Uint16Array.BYTES_PER_ELEMENT)) {
     this.shared = shared;
     this.#slots = new Uint16Array(shared);
   }
 
   /** The gateways count while anybody watches. The first watcher begins with counts of 0. */
   watch(watcher: string, isOn: boolean): void {
-    if (isOn && this.#wasOn && this.#watchers.size === 0) this.#slots.fill(0);
+    if (isOn && this.#wasOn && this.#watchers.size === 0) this.#slots.fill(0, 0, IS_ON);
     this.#wasOn ||= isOn;
     if (isOn) this.#watchers.add(watcher);
     else this.#watchers.delete(watcher);
     this.#slots[IS_ON] = Math.min(1, this.#watchers.size);
   }
 
+  get hasWrites(): boolean {
+    return this.#slots[HAS_WRITES] === 1;
+  }
+
   /** @param words any command, with its name first */
   count(words: readonly string[]): void {
+    if (this.#slots[IS_ON] === 0 && this.hasWrites) return;
+    const { written } = keysTouchedBy(words);
+    if (written.length > 0) this.#slots[HAS_WRITES] = 1;
     if (this.#slots[IS_ON] === 0) return;
-    for (const key of keysTouchedBy(words).written)
+    for (const key of written)
       for (const slot of slotsOf(key)) this.#slots[slot] = Math.min(MAX_COUNT, (this.#slots[slot] ?? 0) + 1);
   }
 

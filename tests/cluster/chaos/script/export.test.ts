@@ -143,6 +143,15 @@ test('no line judges a key that another client has written, even at a node that 
   ]);
 });
 
+test('a key that another client has written just before the session causes no accusation', async () => {
+  const { script } = await exported(async ({ type, redisCli }) => {
+    await redisCli('set', 'early', '1');
+    for (const line of ['incr early', 'put a 1', 'get a']) await type(line);
+  });
+  assert.not.match(script, 'has failed');
+  assert.match(script, /^expect linearizable$/m);
+});
+
 test('a line at another host counts as another client', async () => {
   const { script } = await exported(async ({ type, aside }) => {
     await type('put a 1');
