@@ -26,6 +26,8 @@ export class ReportChannel {
   #sentTexts: Buffer = FIRST_DICTIONARY;
   #receivedTexts: Buffer = FIRST_DICTIONARY;
   #unacknowledged = 0;
+  /** Acknowledgements that a full link has refused. The other host sends no report until it has them. */
+  #owedAcknowledgements = 0;
   #waiting: ReportNotice | null = null;
 
   /** @param send returns false if the frame is lost */
@@ -34,6 +36,7 @@ export class ReportChannel {
   }
 
   offer(notice: ReportNotice): void {
+    this.#sendAcknowledgements();
     const earlier = this.#waiting?.report;
     this.#waiting =
       earlier === undefined ? notice : { ...notice, report: joinHostReports(earlier, notice.report) };
@@ -59,8 +62,14 @@ export class ReportChannel {
   receive(payload: Buffer): Readonly<Record<string, unknown>> {
     const text = this.#unpack(payload);
     this.#receivedTexts = extended(this.#receivedTexts, text);
-    this.#send('report-received', Buffer.alloc(0));
+    this.#owedAcknowledgements++;
+    this.#sendAcknowledgements();
     return objectIn(text);
+  }
+
+  #sendAcknowledgements(): void {
+    while (this.#owedAcknowledgements > 0 && this.#send('report-received', Buffer.alloc(0)))
+      this.#owedAcknowledgements--;
   }
 
   #unpack(payload: Buffer): Buffer {

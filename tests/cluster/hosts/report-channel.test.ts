@@ -8,10 +8,11 @@ import { stub } from '../../helpers/stubs.ts';
 
 function setUp() {
   const inFlight: Buffer[] = [];
-  const link = { isFull: false };
+  const link = { isFull: false, isFullBackwards: false };
   const sender = new ReportChannel((_type, payload) => !link.isFull && inFlight.push(payload) > 0);
-  const receiver = new ReportChannel(() => {
-    sender.acknowledged();
+  const receiver = new ReportChannel(type => {
+    if (link.isFullBackwards) return false;
+    if (type === 'report-received') sender.acknowledged();
     return true;
   });
   let sequence = 0;
@@ -70,6 +71,24 @@ test('a report that a full link refuses joins the next one', () => {
   link.isFull = false;
   offer();
   assert.equal(deliver().events, [eventOf('one')]);
+});
+
+test('the reports go on after a full link has refused their acknowledgements', () => {
+  const { inFlight, link, receiver, offer, deliver } = setUp();
+  const reportBack = (): void => receiver.offer({ kind: 'report', report: stub({ nodes: [], events: [] }) });
+  offer();
+  offer({ events: [eventOf('bug')] });
+  link.isFullBackwards = true;
+  assert.equal([deliver().sequence, deliver().sequence], [1, 2]);
+  offer();
+  reportBack();
+  assert.is(inFlight.length, 0);
+  link.isFullBackwards = false;
+  reportBack();
+  offer();
+  reportBack();
+  assert.is(inFlight.length, 1);
+  assert.equal([deliver().sequence, deliver().sequence], [3, 4]);
 });
 
 test('a damaged report ends the link', () => {
