@@ -109,6 +109,8 @@ export interface ClusterOptions {
   readonly onNoticeData?: (notice: Notice) => void;
   /** @internal Receives the status after each change of a node's state or role, of the leader or of the membership. */
   readonly onChange?: (status: ClusterStatus) => void;
+  /** @internal Called when the nodes run, before they have a leader and have caught up. Receives a function that returns the status. */
+  readonly onRunning?: (status: () => Promise<ClusterStatus>) => void;
   /** @internal If true, one node of a new cluster campaigns as soon as all nodes are up, and not after its election timeout. */
   readonly campaignsAtStart?: boolean;
   /** @internal The file of `config`. A cluster of one host reads its link settings again when it adds the first host. */

@@ -33,6 +33,7 @@ const CLUSTER_OPTIONS: OptionNames<ClusterOptions> = {
   onNotice: true,
   onNoticeData: true,
   onChange: true,
+  onRunning: true,
   campaignsAtStart: true,
   configFile: true,
   signal: true,

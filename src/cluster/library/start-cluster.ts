@@ -39,7 +39,7 @@ import { RuntimeProcess } from './runtime-process.ts';
 
 type OpenOptions = Pick<
   ClusterOptions,
-  'waitForLeader' | 'onNotice' | 'onNoticeData' | 'onChange' | 'signal' | 'encoding'
+  'waitForLeader' | 'onNotice' | 'onNoticeData' | 'onChange' | 'onRunning' | 'signal' | 'encoding'
 >;
 
 /**
@@ -225,6 +225,7 @@ async function openLocked(
     );
     if (spec.dataDirectory !== null) removeEmptyMarks(spec.dataDirectory);
     lock?.keepOwner();
+    options.onRunning?.(() => cluster.status());
     if (options.waitForLeader ?? true) {
       const leaderLimitMs = 20 * spec.config.electionTimeoutMaxMs + 5_000;
       await awaitFirstLeader(cluster, runtime, isAlone ? leaderLimitMs : LONGEST_TIMER_MS);

@@ -50,6 +50,20 @@ const SUPERVISOR_METRICS: readonly NodeMetric[] = [
   total('node_restarts', 'Times the node was started again', ({ restarts }) => restarts),
 ];
 
+/** A host is starting until its nodes have caught up, so it reports these also during its start. */
+const CATCH_UP_METRICS: readonly NodeMetric[] = [
+  gauge(
+    'raft_lag_bytes',
+    'Bytes of snapshot and log that a node that catches up has not received; otherwise 0',
+    ({ lag }) => lag?.bytes ?? 0,
+  ),
+  gauge(
+    'snapshot_received_ratio',
+    'Share of a snapshot that has arrived, while the node receives one',
+    ({ lag }) => (lag?.snapshot === undefined ? null : lag.snapshot.receivedBytes / lag.snapshot.totalBytes),
+  ),
+];
+
 /** A dead node has none of these, although the status keeps its last report. A paused node still has its data and its totals. */
 const NODE_METRICS: readonly NodeMetric[] = [
   gauge('node_is_leader', '1 while the node runs and takes itself for the leader', ({ raft, state }) =>
@@ -83,16 +97,7 @@ const NODE_METRICS: readonly NodeMetric[] = [
   gauge('raft_lag_entries', 'Committed entries that the node has not applied', ({ raft }, { commit }) =>
     raft === null ? null : Math.max(0, commit - raft.applied),
   ),
-  gauge(
-    'raft_lag_bytes',
-    'Bytes of snapshot and log that a node that catches up has not received; otherwise 0',
-    ({ lag }) => lag?.bytes ?? 0,
-  ),
-  gauge(
-    'snapshot_received_ratio',
-    'Share of a snapshot that has arrived, while the node receives one',
-    ({ lag }) => (lag?.snapshot === undefined ? null : lag.snapshot.receivedBytes / lag.snapshot.totalBytes),
-  ),
+  ...CATCH_UP_METRICS,
   gauge(
     'node_is_behind',
     '1 while the node has not applied an entry that was committed seconds ago',
@@ -202,12 +207,34 @@ const CLUSTER_METRICS: readonly [ClusterMetric, ...ClusterMetric[]] = [
 
 export const METRICS_CONTENT_TYPE = Registry.PROMETHEUS_CONTENT_TYPE;
 
-/** Returns the metrics for the time before the first status: there is no leader. */
-export function metricsOfStart(): Promise<string> {
+/**
+ * Returns the metrics of a host that is starting. It serves no client yet, so it reports no leader, and alerts rely on that.
+ *
+ * @param status null until the nodes run
+ */
+export function metricsOfStart(status: ClusterStatus | null, host?: string): Promise<string> {
   const registry = new Registry();
   const [{ name, help }] = CLUSTER_METRICS;
   new Gauge({ name, help, registers: [registry] }).set(0);
+  if (status !== null) {
+    const running = status.nodes.filter(node => node.state === 'up' && node.host === (host ?? node.host));
+    for (const metric of CATCH_UP_METRICS) addNodeMetric(registry, metric, running, status);
+  }
   return registry.metrics();
+}
+
+function addNodeMetric(
+  registry: Registry,
+  { name, help, kind, read }: NodeMetric,
+  nodes: readonly NodeStatus[],
+  status: ClusterStatus,
+): void {
+  const shape = { name, help, registers: [registry], labelNames: ['node'] };
+  const record = kind === 'gauge' ? intoGauge(shape) : intoCounter(shape);
+  for (const node of nodes) {
+    const value = read(node, status);
+    if (value !== null) record({ node: String(node.node) }, value);
+  }
 }
 
 /**
@@ -233,16 +260,8 @@ export async function clusterMetrics(status: ClusterStatus, host?: string): Prom
   const nodes = status.nodes.filter(node => node.state !== 'removed' && isOwn(node));
   const own = new Set(status.nodes.filter(isOwn).map(({ node }) => node));
   const alive = nodes.filter(({ state }) => state === 'up' || state === 'paused');
-  const addMetric = ({ name, help, kind, read }: NodeMetric, ofNodes: readonly NodeStatus[]): void => {
-    const shape = { name, help, registers, labelNames: ['node'] };
-    const record = kind === 'gauge' ? intoGauge(shape) : intoCounter(shape);
-    for (const node of ofNodes) {
-      const value = read(node, status);
-      if (value !== null) record({ node: String(node.node) }, value);
-    }
-  };
-  for (const metric of SUPERVISOR_METRICS) addMetric(metric, nodes);
-  for (const metric of NODE_METRICS) addMetric(metric, alive);
+  for (const metric of SUPERVISOR_METRICS) addNodeMetric(registry, metric, nodes, status);
+  for (const metric of NODE_METRICS) addNodeMetric(registry, metric, alive, status);
   const health = new Gauge({
     name: 'raftkv_node_health',
     help: '1 for the health state of the node',

@@ -33,6 +33,8 @@ export interface MetricsServerOptions {
   readonly port: number;
   /** Returns null while the cluster is starting. */
   readonly status: () => Promise<ClusterStatus | null>;
+  /** Shows how far the nodes are behind while the cluster is starting. Returns null until they run. */
+  readonly startingStatus?: () => Promise<ClusterStatus | null>;
   /**
    * Limits the metrics to the nodes of this host. In a cluster of several hosts, each host reports only its own nodes.
    * Default: all nodes.
@@ -84,6 +86,7 @@ export async function startMetricsServer({
   host,
   port,
   status,
+  startingStatus = async () => null,
   nodesOf,
   dataDirectory,
 }: MetricsServerOptions): Promise<ClusterMetricsServer> {
@@ -91,6 +94,7 @@ export async function startMetricsServer({
   const untilAnswered = (): Promise<ClusterStatus | null> =>
     status().catch(error => (error instanceof RpcTimeout ? untilAnswered() : Promise.reject(error)));
   const statuses = new RecentAnswer(untilAnswered, null);
+  const startingStatuses = new RecentAnswer(startingStatus, null);
   const disk = new RecentAnswer(
     async () => (dataDirectory === undefined ? '' : diskMetrics(dataDirectory)),
     '',
@@ -102,7 +106,8 @@ export async function startMetricsServer({
   const server = await serveMetrics(host, port, {
     metrics: async () => {
       const [now, ofDisk] = await Promise.all([currentStatus(), disk.get()]);
-      return (await (now === null ? metricsOfStart() : clusterMetrics(now, nodesOf))) + ofDisk;
+      if (now === null) return (await metricsOfStart(await startingStatuses.get(), nodesOf)) + ofDisk;
+      return (await clusterMetrics(now, nodesOf)) + ofDisk;
     },
     health: async () => {
       const now = await currentStatus();

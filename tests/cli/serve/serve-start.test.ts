@@ -1,11 +1,21 @@
 /** Tests the messages of a server during its start, and its behaviour when its data directory is missing. */
+import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { connect } from '../../../src/base/client/index.ts';
 import { freePorts } from '../../helpers/free-ports.ts';
+import { HANG_MS } from '../../helpers/hang-limit.ts';
 import { inLongForm } from '../../helpers/long-form.ts';
-import { eventually, type Server, startServer, workspace } from '../../helpers/serve.ts';
+import {
+  eventually,
+  LASTING_LEADER,
+  PATIENT_REQUESTS,
+  type Server,
+  startServer,
+  workspace,
+} from '../../helpers/serve.ts';
 
 const test = suite('serve: the start');
 const PORT = await freePorts(10);
@@ -91,6 +101,51 @@ inLongForm(test)('a host that waits for the others is alive, and not healthy', a
       other.remove();
     }
   }
+});
+
+test('a restarted host reports its progress while it catches up, and is not healthy until then', async () => {
+  using hosts = workspace(1, PORT + 3, [
+    'servers: 127.0.0.1 127.0.0.2 127.0.0.3',
+    'snapshot_entries: 20',
+    PATIENT_REQUESTS,
+    ...LASTING_LEADER,
+  ]);
+  await using servers = new AsyncDisposableStack();
+  const startHost = (number: number, ...more: readonly string[]): Promise<Server> => {
+    const data = `${hosts.data}${number}`;
+    return startServer(
+      [hosts.config, '--host', `127.0.0.${number}`, '--data', data, '--threads', 'one', ...more],
+      { onSpawn: server => servers.defer(async () => void (await server.end('SIGKILL'))) },
+    );
+  };
+  const [, , third] = await Promise.all([startHost(1), startHost(2), startHost(3)]);
+  const client = await connect({ host: '127.0.0.1', port: PORT + 3, timeoutMs: HANG_MS });
+  servers.defer(() => client.close());
+  await client.command(['CHAOS', 'transfer', '0']);
+  await third.end('SIGKILL');
+  for (let key = 0; key < 45; key++)
+    await client.command(['SET', `k${key}`, randomBytes(15_000).toString('base64')]);
+  await client.command(['CHAOS', 'snapshot', '0']);
+  // The reply is an error, because the third host gets the fault only when it returns.
+  await client.execute(['CHAOS', 'bandwidth', '0', '2', '20kB/s']);
+  const port = METRICS_PORT + 1;
+  const restarted = startHost(3, '--metrics-port', String(port)).catch(String);
+  const ask = (path: string) => fetch(`http://127.0.0.1:${port}${path}`).catch(() => null);
+  const scrapeWith = (pattern: RegExp): Promise<string> =>
+    eventually(String(pattern), async () => {
+      const text = (await (await ask('/metrics'))?.text()) ?? '';
+      return pattern.test(text) ? text : undefined;
+    });
+  const during = await scrapeWith(/^raftkv_snapshot_received_ratio{node="2"} 0\.\d/m);
+  assert.match(during, /^raftkv_raft_lag_bytes{node="2"} [1-9]\d{5}$/m);
+  assert.match(during, /^raftkv_has_leader 0$/m);
+  assert.not.match(during, /node="[01]"/);
+  const health = await ask('/health');
+  assert.equal([health?.status, await health?.json()], [503, { status: 'starting' }]);
+  await client.command(['CHAOS', 'bandwidth', '0', '2', '100MB/s']);
+  assert.type(await restarted, 'object');
+  await scrapeWith(/^raftkv_raft_lag_bytes{node="2"} 0$/m);
+  await eventually('health', async () => (await ask('/health'))?.ok || undefined);
 });
 
 test.run();
