@@ -22,6 +22,8 @@ import { SnapshotSender } from './snapshot-sender.ts';
 
 /** A restarted node leads only in a later term, so the numbers of its chunks still rise. */
 const CHUNK_NUMBERS_PER_TERM = 2 ** 24;
+/** The leader discards a follower's part of a snapshot only if the rest and its log are this many times as large as the newest snapshot. */
+const COST_TO_BEGIN_ANEW = 1.5;
 
 export interface TransferParts extends SnapshotAuditParts {
   readonly phases: Phases;
@@ -114,7 +116,7 @@ export class SnapshotTransfers {
     else if (state === 'refused') {
       this.#end(from);
       this.#refusals.set(from, nowTick + retryPauseTicks(this.#parts.options, 1, sender.sentBytes));
-    } else if (state === 'begins-anew' && this.#isOutdated(sender)) this.#finish(from, false);
+    } else if (state === 'returned' && this.#isNewestCheaper(sender)) this.#finish(from, false);
     else this.#pump(sender);
   }
 
@@ -144,6 +146,18 @@ export class SnapshotTransfers {
 
   #isOutdated({ index }: SnapshotSender): boolean {
     return index < this.#newestIndex;
+  }
+
+  /** Both ways need the log after the newest snapshot, so that log does not count. */
+  #isNewestCheaper(sender: SnapshotSender): boolean {
+    if (!this.#isOutdated(sender)) return false;
+    if (sender.acknowledged === 0) return true;
+    const newest = this.#openNewest();
+    if (newest === null) return false;
+    newest.close();
+    const { storage } = this.#parts;
+    const logBytes = storage.bytesAfter(sender.index) - storage.bytesAfter(newest.snapshot.index);
+    return sender.totalBytes - sender.acknowledged + logBytes > COST_TO_BEGIN_ANEW * newest.dataBytes;
   }
 
   #isOfUse({ to, index }: SnapshotSender): boolean {

@@ -82,10 +82,43 @@ test('a transfer goes on at its offset after a long cut, although the leader has
   const { script, a, c, compact, heal } = cutInTransfer();
   for (let round = 0; round < 3; round++) {
     script.advance(2 * TIMEOUT_MS);
-    compact(5);
+    compact(2);
   }
   heal();
   assert.is(Math.min(...a.sent('SnapshotChunk').map(({ offset }) => offset)), 600);
+  assert.equal([a.events('snapshot-sent'), c.events('snapshot-installed').length], [[], 1]);
+});
+
+test('after a cut, the newest snapshot replaces a transfer whose rest and log are far larger', () => {
+  const { script, a, c, compact, heal } = cutInTransfer();
+  script.advance(TIMEOUT_MS);
+  compact(40);
+  heal();
+  assert.equal(c.events('snapshot-installed'), [
+    { code: 'snapshot-installed', index: a.status.raft.snapshotIndex },
+  ]);
+  assert.equal([entryBytesTo(a, c), a.disk.openSnapshotFiles], [0, 0]);
+});
+
+test('after a cut, a transfer goes on if the writes have also enlarged the newest snapshot', () => {
+  const { script, a, compact, heal } = cutInTransfer();
+  script.advance(TIMEOUT_MS);
+  for (let key = 0; key < 40; key++) script.ended(a.write(`set new${key} ${VALUE}`));
+  compact(1);
+  heal();
+  assert.equal(a.events('snapshot-sent'), []);
+});
+
+test('a slow follower that keeps replying gets one snapshot, however much the writers overwrite', () => {
+  const { script, a, c, compact, heal } = cutInTransfer();
+  script.heal();
+  script.drop({
+    where: message => message.type === 'SnapshotChunk' && message.bytes.length > 0 && message.offset >= 600,
+  });
+  script.advance(ELECTION_MS);
+  times(10, () => compact(10));
+  assert.is(a.events('snapshot-sent').length, 1);
+  heal();
   assert.equal([a.events('snapshot-sent'), c.events('snapshot-installed').length], [[], 1]);
 });
 
