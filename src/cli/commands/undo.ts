@@ -58,12 +58,12 @@ export const undoCommand = (): Command =>
       .requiredOption('--data <directory>', 'data directory of a host of the cluster')
       .option(
         '--match <pattern>',
-        "select the commands with this name, or all changes to these keys, such as 'price:*' (repeatable; a name and a pattern must both hold)",
+        "select by command name or by key pattern, such as 'price:*' (repeatable; name and pattern must both hold)",
         (pattern: string, earlier: readonly string[] = []) => [...earlier, pattern],
       )
       .option(
         '--since <time>',
-        'select from this entry or time on, such as 14:00 or 10m (ago)',
+        'select from this entry or time on: 14:00, 10m (ago)',
         checkedBy(pastMomentOf),
       )
       .option(
@@ -72,11 +72,11 @@ export const undoCommand = (): Command =>
         checkedBy(endMomentOf),
       )
       .option('--apply', 'change the keys; with a conflict, change nothing')
-      .option('--keep-newer', 'leave the keys with a conflict as they are, and restore the others')
+      .option('--keep-newer', 'restore only the keys without a conflict')
       .addOption(
         new Option(
           '--overwrite',
-          'also restore those keys, and drop the later writes that the plan shows',
+          'also restore the keys with a conflict, and drop the later writes that the plan shows',
         ).conflicts('keepNewer'),
       )
       .option('--with-expiring', 'also restore deleted keys that had a deadline, such as sessions and locks'),
