@@ -9,7 +9,7 @@ import { CLUSTER_FILE, parseClusterFile } from '../../src/cluster/data/cluster-f
 import { HostDisk } from '../../src/sim/hosts/host-disk.ts';
 import { type Machine, MachineRoom } from '../../src/sim/hosts/machine-room.ts';
 import { Operator } from '../../src/sim/hosts/operator.ts';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.ts';
+import { NEWEST_LEVEL, OLDEST_RUNNING_LEVEL } from '../../src/store/kv/level.ts';
 import { nodeIndex, raftIdOf } from '../../src/store/node/peer-id.ts';
 import { HANG_MS } from '../helpers/hang-limit.ts';
 import { isLong } from '../helpers/long-form.ts';
@@ -61,7 +61,8 @@ for (let level = 1; level <= LAST_MERGING_LEVEL; level++) {
           await operator.settle();
           room.checks.harmed.clear();
           await room.until('two hosts take writes', () => room.acknowledged.length > 3);
-          assert.equal(room.leader?.driver.level ?? NEWEST_LEVEL, NEWEST_LEVEL);
+          // The level rises further only when the third host has said which levels it supports.
+          assert.equal(room.leader?.driver.level ?? OLDEST_RUNNING_LEVEL, OLDEST_RUNNING_LEVEL);
           happen(third);
           operator.sleeper = null;
           await operator.settle();
@@ -69,6 +70,7 @@ for (let level = 1; level <= LAST_MERGING_LEVEL; level++) {
           await operator.add();
           room.hasFaults = false;
           await operator.checkWrites();
+          await room.until('the level is the newest', () => room.leader?.driver.level === NEWEST_LEVEL);
           const content = wholeContentOf(level);
           assert.equal(room.nodes.length, 4);
           for (const { address } of operator.members) {
