@@ -35,7 +35,8 @@ test('every file belongs to a tier, and every line of the list has a file', () =
   assert.equal(unusedPaths(list, files), []);
 });
 
-const SLOW_TIER_BUDGET_SECONDS = 2_000;
+/** Two cores need about half of the listed time, so `.ci/run` stays well below its limit of 30 minutes. */
+const SLOW_TIER_BUDGET_SECONDS = 2_450;
 
 test('the slow tier fits the budget of CI', () => {
   const list = readTiers(shippedFile('.'));
@@ -46,6 +47,21 @@ test('the slow tier fits the budget of CI', () => {
     seconds <= SLOW_TIER_BUDGET_SECONDS,
     `the slow tier lists ${seconds} s: move its longest cases to the long form or the nightly tier`,
   );
+});
+
+test('the quick tier imports no library of tests/package.json, which `npm cit` does not install', () => {
+  const list = readTiers(shippedFile('.'));
+  const { dependencies, devDependencies } = JSON.parse(readProjectText(shippedFile('tests/package.json')));
+  const libraries = Object.keys({ ...dependencies, ...devDependencies });
+  assert.ok(libraries.includes('bullmq'));
+  const imports = testFilesIn(import.meta.dirname)
+    .filter(file => placementOf(list, file)?.tier === 'quick')
+    .flatMap(file => {
+      const code = readProjectText(shippedFile(`tests/${file}`));
+      const names = Array.from(code.matchAll(/^import (?!type ).* from '(.*)';$/gm), ([, name = '']) => name);
+      return names.filter(name => libraries.includes(name)).map(name => `${file}: ${name}`);
+    });
+  assert.equal(imports, []);
 });
 
 test('each line of the slow tier has a duration', () => {
