@@ -1,6 +1,6 @@
 /**
  * Runs one series on real clusters and with `--simulated`, and checks that both agree where delay and loss set the speed. Then does the
- * same for the time of a failover.
+ * same for the time of a failover, and for the throughput of a leader with a bandwidth.
  *
  * @module
  */
@@ -22,15 +22,13 @@ const SERIES = 'concurrent-test static --clients 4 --seed 1 --vary clients_at=fo
 const USUAL_PARAMETERS = ['delay=5ms,20ms', 'loss=0,0.2,0.4'];
 const FAILOVERS =
   'test kill-leader --seconds 40 --rate 10 --repeat 2 --seed 1 --vary election_timeout=150-300ms,500-1000ms';
+/** The link must be far slower than the machine. */
+const LIMITED_LEADER =
+  'test static --ratio 0 --seconds 6 --warm-up 0 --repeat 3 --seed 1 --vary nodes=3 --vary bandwidth=200kB/s --vary value_size=1000 --vary clients_at=leader --vary clients=8 --vary election_timeout=1-2s --vary timeout=5s';
 /** Largest difference between a simulated and a real figure, as a share of the real one. */
 const MAX_DIFFERENCE = 0.25;
 
-const COMPARED = [
-  { figure: 'throughput', title: 'throughput' },
-  { figure: 'p50Ms', title: 'median latency' },
-] as const;
-
-const COMPARED_FAILOVERS = [{ figure: 'failoverMs', title: 'median failover' }] as const;
+const TITLES = { throughput: 'throughput', p50Ms: 'median latency', failoverMs: 'median failover' } as const;
 
 interface Pair {
   readonly real: CellResult;
@@ -70,13 +68,16 @@ function tableOf(pairs: readonly Pair[]): string {
   return ['| cell | real | simulated | ratio of the throughputs |', '|---|---|---|---|', ...rows].join('\n');
 }
 
-function targetsOf(pairs: readonly Pair[]): Targets {
-  const targets = new Targets();
+function addTargets(
+  targets: Targets,
+  pairs: readonly Pair[],
+  figures: readonly (keyof typeof TITLES)[],
+): void {
   for (const pair of pairs) {
-    for (const { figure, title } of pair.real.failoverMs === null ? COMPARED : COMPARED_FAILOVERS) {
+    for (const figure of figures) {
       const difference = medianOf(pair.simulated, figure) / medianOf(pair.real, figure) - 1;
       targets.add({
-        measure: `${nameOf(pair)}: simulated ${title}, difference from the real one`,
+        measure: `${nameOf(pair)}: simulated ${TITLES[figure]}, difference from the real one`,
         value: Math.abs(difference),
         shown: difference.toFixed(2),
         better: 'lower',
@@ -85,13 +86,16 @@ function targetsOf(pairs: readonly Pair[]): Targets {
       });
     }
   }
-  return targets;
 }
 
 export async function benchModel(flags: BenchFlags): Promise<void> {
   const pairs = await runBoth(speedArguments(flags));
-  const skipsFailovers = flags.quick || flags.names.length > 0;
-  const targets = targetsOf([...pairs, ...(skipsFailovers ? [] : await runBoth(FAILOVERS.split(' ')))]);
+  const targets = new Targets();
+  addTargets(targets, pairs, ['throughput', 'p50Ms']);
+  if (!flags.quick && flags.names.length === 0) {
+    addTargets(targets, await runBoth(FAILOVERS.split(' ')), ['failoverMs']);
+    addTargets(targets, await runBoth(LIMITED_LEADER.split(' ')), ['throughput']);
+  }
   for (const target of targets.rows) flags.targets.add(target);
   const table = tableOf(pairs);
   process.stdout.write(flags.json ? `${JSON.stringify(pairs)}\n` : `${table}\n\n${targets.table()}\n`);

@@ -9,10 +9,14 @@ const MODULE = new URL('../../../src/base/system/idle-collector.ts', import.meta
 /** Runs `start`, optimizes a function for a class without instances, and leaves garbage. Returns what the program prints after that many full collections. */
 function afterBurst(start: string, collections: number): readonly string[] {
   const program = `import { constants } from 'node:perf_hooks';
+    import { DatabaseSync } from 'node:sqlite';
     import { collectWhenIdle, replaceMemoryReducer } from '${MODULE}';
     ${start};
-    // V8 keeps a shape only if it has reached the class before the last pause of a collection. A global is reached first.
+    // V8 keeps a shape only if it has marked the class before the last pause of a collection. That is a race, unless the class is a root.
+    // A database holds its functions in native handles, which are roots.
     globalThis.ShortLived = class { count = 1; };
+    globalThis.roots = new DatabaseSync(':memory:');
+    roots.function('root', ShortLived);
     const hot = each => each.count;
     const burst = () => { hot(new ShortLived()); hot(new ShortLived()); };
     const heapMb = () => process.memoryUsage().heapUsed / 1e6;
@@ -34,13 +38,8 @@ function afterBurst(start: string, collections: number): readonly string[] {
   return [stdout.trim(), stderr];
 }
 
-test('an idle thread frees its garbage, keeps its optimized code, and prints no warning', () => {
-  // V8 does not promise to keep a shape: on an overloaded machine, one run in a hundred loses it. The memory reducer always drops it.
-  let result: readonly string[] = ['cold'];
-  for (let tries = 0; tries < 4 && result[0] === 'cold'; tries++)
-    result = afterBurst('replaceMemoryReducer(); collectWhenIdle(50)', 3);
-  assert.equal(result, ['optimized', '']);
-});
+test('an idle thread frees its garbage, keeps its optimized code, and prints no warning', () =>
+  assert.equal(afterBurst('replaceMemoryReducer(); collectWhenIdle(50)', 3), ['optimized', '']));
 
 const BROKEN_STEPS = {
   'node:ffi': "process.getBuiltinModule = () => ({ dlopen() { throw new TypeError('changed'); } })",

@@ -87,18 +87,6 @@ test('a dead leader is an outage, also with a bandwidth', () => {
   assert.ok((cell?.unavailableShare?.median ?? 0) > 0);
 });
 
-inLongForm(test)('a real cluster with a bandwidth agrees with the simulation within a quarter', () => {
-  // The link must be far slower than a busy machine.
-  const vary =
-    'nodes=3 bandwidth=200kB/s value_size=1000 clients_at=leader clients=8 election_timeout=1-2s timeout=5s';
-  const expected = cellsOf(`${WRITES} --seconds 6 --simulated`, vary)[0]?.throughput?.median ?? 0;
-  // A stall of the machine can only slow the real cluster down, so a slow run gets two more tries.
-  let real: CellResult | undefined;
-  for (let tries = 0; tries < 3 && (real?.throughput?.median ?? 0) < 0.75 * expected; tries++)
-    [real] = cellsOf(`${WRITES} --seconds 6 --warm-up 0`, vary);
-  assertNear(real, expected, 0.25);
-});
-
 inLongForm(test)('dead followers do not move the clients towards the leader', () => {
   const [healthy, ...others] = cellsOf(`${WRITES} --simulated --seconds 1`, 'down=0,2 delay=5ms clients=6');
   for (const cell of others) assertNear(cell, healthy?.throughput?.median ?? 0, 0.05);
