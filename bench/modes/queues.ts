@@ -53,6 +53,8 @@ interface Row {
   readonly figures: (pair: Pair) => readonly [own: number, other: number | null];
   readonly floor?: number;
   readonly better?: 'higher' | 'lower';
+  /** The manual compares only with Redis. */
+  readonly isInManual?: true;
 }
 
 const rowsFor = (earlier: string): readonly Row[] => [
@@ -76,10 +78,11 @@ const rowsFor = (earlier: string): readonly Row[] => [
     better: 'lower',
   },
   { measure: `BullMQ in ${earlier} ÷ Redis`, figures: pair => [pair.earlier.warm, pair.earlier.redis] },
-  { measure: 'BullMQ ÷ Redis', figures: ({ own }) => [own.warm, own.redis] },
+  { measure: 'BullMQ ÷ Redis', figures: ({ own }) => [own.warm, own.redis], isInManual: true },
   {
     measure: 'BullMQ ÷ Redis that waits for its replica',
     figures: ({ own }) => [own.warm, own.waitingRedis],
+    isInManual: true,
   },
 ];
 
@@ -161,18 +164,21 @@ async function measureRedis(port: number, jobs: number): Promise<Pick<BuildRun, 
 const speedOf = async (options: JobsOptions): Promise<number> => (await measureJobs([], options)).perSecond;
 
 function report(pairs: readonly Pair[], earlier: string, flags: BenchFlags): void {
-  const lines = rowsFor(earlier).flatMap(({ measure, figures, floor = null, better = 'higher' as const }) => {
+  const machine = `${describeMachine()} Redis ${versionNumberOf('redis-server') ?? 'absent'}.`;
+  const table = [machine, '', '| measure | medians | ratio | goal |', '|---|---|---|---|'];
+  const forManual = [machine, '', '| measure | jobs per second | ratio |', '|---|---|---|'];
+  for (const { measure, figures, floor = null, better = 'higher', isInManual } of rowsFor(earlier)) {
     const runs = pairs.map(figures).filter((run): run is [number, number] => run[1] !== null);
-    if (runs.length === 0) return [];
+    if (runs.length === 0) continue;
     const ratio = spreadOf(runs.map(([own, other]) => own / other));
     const shown = showSpread(ratio, 2);
     flags.targets.add({ measure, value: ratio.median, shown, better, floor, goal: null });
     const median = (side: 0 | 1): string => thousands(spreadOf(runs.map(run => run[side])).median);
-    return `| ${measure} | ${median(0)} ÷ ${median(1)} | ${shown} | ${boundCell(ratio.median, better, floor)} |`;
-  });
-  const head = `${describeMachine()} Redis ${versionNumberOf('redis-server') ?? 'absent'}.`;
-  const table = [head, '', '| measure | medians | ratio | goal |', '|---|---|---|---|', ...lines].join('\n');
-  process.stdout.write(flags.json ? `${JSON.stringify(pairs)}\n` : `${table}\n`);
-  if (flags.readme) writeIntoReadme('queues', table);
+    const line = `| ${measure} | ${median(0)} ÷ ${median(1)} | ${shown} |`;
+    table.push(`${line} ${boundCell(ratio.median, better, floor)} |`);
+    if (isInManual) forManual.push(line);
+  }
+  process.stdout.write(`${flags.json ? JSON.stringify(pairs) : table.join('\n')}\n`);
+  if (flags.readme) writeIntoReadme('queues', forManual.join('\n'));
   say(`kept in ${keepResult('queues', pairs)}`);
 }
