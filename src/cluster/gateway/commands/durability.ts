@@ -80,7 +80,7 @@ const inBackground =
 
 const ALWAYS_SAVED =
   'Takes a snapshot on this node and shortens its log. Acknowledged writes are on disk without it. ' +
-  'For an RDB file, use `raftkv backup dump.rdb`. A cluster in memory refuses it, except in `try` and `startRedis`.';
+  'For an RDB file, use `raftkv backup dump.rdb`. A cluster in memory refuses it, except in chaos scripts, `try` and `startRedis`.';
 
 export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
   {
