@@ -110,6 +110,8 @@ if (released === null) process.stdout.write('the last release is missing: not tr
         const mayRise = round === 2;
         if (mayRise) writeFileSync(config, settings);
         for (const [at, host] of HOSTS.entries()) {
+          // On a slow machine, all steps together take longer than the runner lets a file be silent.
+          process.stdout.write(`round ${round + 1}: restarting ${host}\n`);
           isProducing = true;
           const producers = Array.from({ length: PRODUCERS }, produce);
           await moreJobs();
