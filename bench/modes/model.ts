@@ -24,7 +24,7 @@ const FAILOVERS =
   'test kill-leader --seconds 40 --rate 10 --repeat 2 --seed 1 --vary election_timeout=150-300ms,500-1000ms';
 /** The link must be far slower than the machine. */
 const LIMITED_LEADER =
-  'test static --ratio 0 --seconds 6 --warm-up 0 --repeat 3 --seed 1 --vary nodes=3 --vary bandwidth=200kB/s --vary value_size=1000 --vary clients_at=leader --vary clients=8 --vary election_timeout=1-2s --vary timeout=5s';
+  'test static --ratio 0 --seconds 6 --repeat 3 --seed 1 --vary nodes=3 --vary bandwidth=200kB/s --vary value_size=1000 --vary clients_at=leader --vary clients=8 --vary election_timeout=1-2s --vary timeout=5s';
 /** Largest difference between a simulated and a real figure, as a share of the real one. */
 const MAX_DIFFERENCE = 0.25;
 
