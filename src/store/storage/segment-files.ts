@@ -38,17 +38,13 @@ export class SegmentFiles {
   /** Returns the entries in `[from, to)`, limited to `maxBytes` of data, but at least one. Throws `log-damaged` if a checksum does not match. */
   readEntries(index: LogIndex, from: number, to: number, maxBytes: number): Entry[] {
     const entries: Entry[] = [];
-    let bytes = 0;
-    let next = from;
-    while (next < to) {
-      const run = this.#readRun(index, next, to);
-      for (const entry of run) {
-        bytes += entry.data.length;
-        if (entries.length > 0 && bytes > maxBytes) return entries;
-        entries.push(entry);
-      }
-      next += run.length;
+    let end = from;
+    for (let bytes = 0; end < to; end++) {
+      bytes += index.position(end)?.dataLength ?? 0;
+      if (end > from && bytes > maxBytes) break;
     }
+    while (from + entries.length < end)
+      for (const entry of this.#readRun(index, from + entries.length, end)) entries.push(entry);
     return entries;
   }
 

@@ -123,4 +123,13 @@ test('a segment is closed before it is removed', () => {
   assert.is(disk.take(), 'close wal1; remove wal1; syncDirectory');
 });
 
+test('no entry beyond the limit is read, and its damage is found when its turn comes', () => {
+  const { disk, read } = setUp(...THREE_SEGMENTS);
+  flipInFile(disk.memory, segmentName(2), 176 + 41);
+  assert.equal(read(1, 7, 12), entriesOf(1, 2, 1));
+  assert.is(disk.take(), 'open wal1 log; read wal1 128+96');
+  assert.equal(read(3, 7, 6), entriesOf(3, 3, 1));
+  assert.is(refusalOf(() => read(4, 7, 6)).code, 'log-damaged');
+});
+
 test.run();
