@@ -1,12 +1,17 @@
 /**
- * Tests that the checksum of short ranges equals the native one.
+ * Tests that the checksums of short and of long data equal that of zlib.
  *
  * @module
  */
 
+import { hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { crc32 } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import wabt from 'wabt';
 import { checksum, checksumOfRange, reseeding } from '../../../src/store/storage/checksum.ts';
+import { MODULE } from '../../../src/store/storage/vector-checksum.ts';
 import { fc } from '../../helpers/properties.ts';
 
 const test = suite('checksum');
@@ -50,6 +55,27 @@ test('every length up to and beyond that of the native code has the checksum of 
   const bytes = Uint8Array.from({ length: 260 }, (_, at) => at * 37 + 11);
   for (let end = 5; end <= 255; end++)
     assert.is(checksumOfRange(bytes, 5, end, 0xf00d_cafe), checksum(bytes.subarray(5, end), 0xf00d_cafe));
+});
+
+test('long data have the checksum of zlib, at any place and with any seed', async () => {
+  const data = Buffer.from(hash('shake128', 'data', { outputLength: 3_000_100, outputEncoding: 'buffer' }));
+  const isRight = (start: number, length: number, seed: number): void => {
+    const expected = crc32(data.subarray(start, start + length), seed);
+    assert.is(checksumOfRange(data, start, start + length, seed), expected, `${length} bytes`);
+    assert.is(checksum(data.subarray(start, start + length), seed), expected, `${length} bytes`);
+  };
+  // Around the shortest long data, and around the ends of the first pieces.
+  for (const length of [16_384, 29_376, 53_952, 65_536, 3_000_000])
+    for (let more = -17; more <= 17; more++) isRight(0, length + more, 0);
+  await fc.assert(fc.property(fc.nat(99), fc.nat(200_000), fc.integer({ min: 0, max: 0xffffffff }), isRight));
+});
+
+test('the binary module is what its text says', async () => {
+  const source = 'src/store/storage/vector-checksum.wat';
+  const { buffer } = (await wabt())
+    .parseWat(source, readFileSync(source, 'utf8'), { simd: true })
+    .toBinary({});
+  assert.is(MODULE, Buffer.from(buffer).toString('base64'));
 });
 
 test.run();

@@ -19,7 +19,7 @@ const R7 = Math.imul(R6, R1);
 const R8 = Math.imul(R7, R1);
 
 /** Length from which data is copied, piece by piece, into the memory of the vector instructions. Shorter data is hashed in place. */
-let LONG = 1024;
+let LONG = 256;
 
 shrinkable(size => {
   LONG = size(LONG, 40);

@@ -5,7 +5,7 @@
 (module
   ;; Without a maximum, the engine reserves 4 GiB of addresses even under `ulimit -v`.
   (memory (export "memory") 1 1)
-  (func (export "hash") (param $end i32) (param $hash i32) (result i32)
+  (func (export "run") (param $end i32) (param $hash i32) (result i32)
     (local $at i32) (local $step v128) (local $half v128)
     (local $s0 v128)
     (local $s1 v128)
