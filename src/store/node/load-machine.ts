@@ -9,13 +9,6 @@ import { NEWEST_LEVEL } from '../kv/level.ts';
 import { Restorer } from '../kv/snapshot/snapshot-restorer.ts';
 import { StateMachine } from '../kv/state-machine.ts';
 import type { NodeStorage } from '../storage/node-storage.ts';
-import { shrinkable } from '../thresholds.ts';
-
-let READ_BYTES = 1024 * 1024;
-
-shrinkable(size => {
-  READ_BYTES = size(READ_BYTES, 100);
-});
 
 /**
  * @param level level that the cluster is known to have reached
@@ -29,9 +22,7 @@ export function loadMachine(storage: Pick<NodeStorage, 'openSnapshot'>, level = 
   if (reader === null) return machine;
   try {
     const restorer = new Restorer();
-    for (let offset = 0; offset < reader.dataBytes; offset += READ_BYTES) {
-      restorer.push(reader.read(offset, READ_BYTES));
-    }
+    for (const block of reader.blocks()) restorer.push(block);
     machine.restore(restorer.finish());
     return machine;
   } finally {

@@ -94,11 +94,15 @@ export class SnapshotReader {
     return bytes;
   }
 
+  /** Yields the state without copying it. Each block is valid until the next read. Throws `snapshot-damaged`. */
+  *blocks(): Generator<Uint8Array, void> {
+    for (let number = 0; number * BLOCK_BYTES < this.dataBytes; number++) yield this.#load(number);
+  }
+
   /** Reads the whole file. Throws `snapshot-damaged` if a block does not match its checksum. */
   verify(): void {
     let whole = 0;
-    const blocks = Math.ceil(this.dataBytes / BLOCK_BYTES);
-    for (let number = 0; number < blocks; number++) whole = checksum(this.#load(number), whole);
+    for (const block of this.blocks()) whole = checksum(block, whole);
     if (whole !== this.dataChecksum) throw this.#damaged(0);
   }
 

@@ -188,8 +188,30 @@ test('any damaged byte is noticed', () => {
     damaged[at] = (damaged[at] ?? 0) ^ 0x41;
     const isNoticed = (error: unknown) =>
       error instanceof KvError && /^snapshot-(corrupt|format)$/.test(error.code);
-    assert.throws(() => restored([damaged]), isNoticed, `byte ${at}`);
+    for (const size of [damaged.length, 7, 100])
+      assert.throws(() => restoredThroughBuffer(damaged, size), isNoticed, `byte ${at}, chunks of ${size}`);
   }
+});
+
+/** Passes all chunks in one buffer, as the reader of a snapshot file does. */
+function restoredThroughBuffer(whole: Uint8Array, size: number): StateMachine {
+  const restorer = new Restorer();
+  const buffer = new Uint8Array(size);
+  for (let at = 0; at < whole.length; at += size) {
+    const chunk = whole.subarray(at, at + size);
+    buffer.set(chunk);
+    restorer.push(buffer.subarray(0, chunk.length));
+    buffer.fill(0xee);
+  }
+  return new StateMachine(restorer.finish());
+}
+
+test('chunks of any size may share one buffer', () => {
+  const replica = new Replica();
+  replica.runAll([0, 1, 255, 256, 300, 20_000].map(bytes => ['set', `key ${bytes}`, 'v'.repeat(bytes)]));
+  const whole = Buffer.concat(takeChunks(replica.machine, 1e9));
+  for (const size of [1, 4, 5, 8, 9, 13, 256, 1000, whole.length - 1])
+    assert.is(restoredThroughBuffer(whole, size).hash(), replica.machine.hash(), `chunks of ${size}`);
 });
 
 test('a missing, repeated or misplaced part is noticed', () => {

@@ -173,4 +173,17 @@ test('the check compares the whole state with the checksum in the footer', () =>
   );
 });
 
+test('the blocks are the state, and a damaged block is never yielded', () => {
+  const copies = readerOf(FILE)
+    .blocks()
+    .map(block => block.slice());
+  assert.equal(joined(...copies), STATE);
+  const blocks = readerOf(flipped(FILE, startOfBlock(1) + 7)).blocks();
+  assert.equal(blocks.next().value, STATE.subarray(0, BLOCK_BYTES));
+  assert.equal(
+    refusalOf(() => blocks.next()),
+    damageAt(startOfBlock(1)),
+  );
+});
+
 test.run();

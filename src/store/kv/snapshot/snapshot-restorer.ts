@@ -98,6 +98,16 @@ export class Restorer {
 
   /** Adds the next chunk, which the caller may reuse afterwards. Throws `KvError` `snapshot-format` or `snapshot-corrupt`. */
   push(chunk: Uint8Array): void {
+    let at = 0;
+    // Complete the waiting record first, so that the rest of the chunk needs no copy.
+    while (at < chunk.length) {
+      const end = this.#waitingBytes === 0 ? chunk.length : at + this.#neededBytes - this.#waitingBytes;
+      this.#add(chunk.subarray(at, end));
+      at = end;
+    }
+  }
+
+  #add(chunk: Uint8Array): void {
     this.#waitingBytes += chunk.byteLength;
     if (this.#waitingBytes < this.#neededBytes) {
       this.#waiting.push(new Uint8Array(chunk));
@@ -132,20 +142,27 @@ export class Restorer {
   /** Reads all complete records. Returns the position that it reached. */
   #consume(data: Uint8Array): number {
     let at = this.#preambleRead ? 0 : this.#readPreamble(data);
+    let hashedEnd = 0;
+    const hashUpTo = (end: number): void => {
+      this.#checksum = hashBytes(data, hashedEnd, end, this.#checksum);
+      hashedEnd = end;
+    };
     const input = new ByteReader(data);
     for (;;) {
       const left = data.byteLength - at;
       this.#neededBytes = RECORD_HEAD_BYTES;
-      if (left < RECORD_HEAD_BYTES) return at;
+      if (left < RECORD_HEAD_BYTES) break;
       input.moveTo(at);
       const kind = input.u8();
       this.#neededBytes = RECORD_HEAD_BYTES + input.u32();
-      if (left < this.#neededBytes) return at;
+      if (left < this.#neededBytes) break;
       const end = at + this.#neededBytes;
+      if (kind === RECORD.trailer) hashUpTo(at);
       this.#readRecord(kind, input, data, end);
-      this.#checksum = hashBytes(data, at, end, this.#checksum);
       at = end;
     }
+    hashUpTo(at);
+    return at;
   }
 
   #readPreamble(data: Uint8Array): number {
@@ -159,7 +176,6 @@ export class Restorer {
     this.#state.level = level;
     this.#state.context.loggedLimit.noteLevel(level);
     this.#preambleRead = true;
-    this.#checksum = hashBytes(data, 0, PREAMBLE_BYTES);
     return PREAMBLE_BYTES;
   }
 
