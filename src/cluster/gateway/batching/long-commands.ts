@@ -27,12 +27,11 @@ export class LongCommands {
   }
 
   has({ commands, args, grouped, database }: Segment): boolean {
-    const isLong = (command: Command | null, words: CommandArguments = []): boolean =>
-      command !== null && this.#isLong(command, words, database);
-    return (
-      commands.some((command, at) => isLong(command, args[at])) ||
-      grouped.some(each => isLong(each.command, each.args))
-    );
+    for (let at = 0; at < commands.length; at++) {
+      const command = commands[at];
+      if (command != null && this.#isLong(command, args[at] ?? [], database)) return true;
+    }
+    return grouped.some(each => this.#isLong(each.command, each.args, database));
   }
 
   /** @param first index of the segment's first reply in `replies` */

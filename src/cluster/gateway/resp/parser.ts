@@ -11,6 +11,7 @@
  *
  * @module
  */
+import { SHORTEST_SLICE } from '../../../store/kv/bytes/latin1.ts';
 import { shrinkable } from '../../../store/thresholds.ts';
 import { splitInline } from './inline.ts';
 import { ARGUMENT_OVERHEAD_BYTES, DEFAULT_PARSER_LIMITS, type ParserLimits } from './limits.ts';
@@ -25,9 +26,10 @@ const ASTERISK = 42;
 const DOLLAR = 36;
 
 const INCOMPLETE = -2;
+const NO_WORDS: string[] = new Array<string>(0);
 /** Maximum number of digits in a length. All numbers of this size are exact in JavaScript; longer ones are invalid input. */
 const MAX_LENGTH_DIGITS = 15;
-/** A command with more arguments than this takes the parser's argument array with it, so that no long array stays in memory. */
+/** Up to this number of arguments, the array of a command has its full length from the start, because a growing array over-allocates. */
 let MANY_WORDS = 64;
 let FIRST_BULK_BUFFER_BYTES = 4096;
 /**
@@ -59,9 +61,10 @@ export class RequestParser {
   #searched = 0;
   /** Number of arguments that are still missing; 0 between commands. */
   #missing = 0;
-  /** The first `#wordCount` arguments of the incomplete command. The parser reuses the array, because a growing array over-allocates. */
-  readonly #words: string[] = [];
+  /** The first `#wordCount` arguments of the incomplete command. */
+  #words = NO_WORDS;
   #wordCount = 0;
+  #lastName = '';
   #frameBytes = 0;
   #bulkLength = INCOMPLETE;
   #partial: PartialBulk | null = null;
@@ -129,6 +132,7 @@ export class RequestParser {
       );
     }
     this.#missing = Math.max(count, 0);
+    this.#words = new Array<string>(Math.min(this.#missing, MANY_WORDS));
     return true;
   }
 
@@ -154,10 +158,24 @@ export class RequestParser {
       if (this.#text.charCodeAt(end) !== CR || this.#text.charCodeAt(end + 1) !== LF) {
         throw unterminated();
       }
-      this.#push(this.#text.slice(this.#position, end));
+      this.#push(this.#wordCount === 0 ? this.#nameUpTo(end) : this.#text.slice(this.#position, end));
       this.#position = end + 2;
     }
     return true;
+  }
+
+  /** Returns the same string for a repeated name. V8 has hashed that string already, so it finds the command several times faster. */
+  #nameUpTo(end: number): string {
+    const last = this.#lastName;
+    const start = this.#position;
+    let at = 0;
+    if (end - start === last.length) {
+      while (at < last.length && last.charCodeAt(at) === this.#text.charCodeAt(start + at)) at++;
+      if (at === last.length) return last;
+    }
+    const name = this.#text.slice(start, end);
+    if (name.length < SHORTEST_SLICE) this.#lastName = name;
+    return name;
   }
 
   #push(argument: string): void {
@@ -169,12 +187,9 @@ export class RequestParser {
   /** Returns the arguments of the complete command, and drops all references that would keep a chunk in memory. */
   #takeWords(): string[] {
     const words = this.#words;
-    const count = this.#wordCount;
+    this.#words = NO_WORDS;
     this.#wordCount = 0;
-    if (count > MANY_WORDS) return words.splice(0);
-    const taken = count === 3 ? [words[0] ?? '', words[1] ?? '', words[2] ?? ''] : words.slice(0, count);
-    for (let i = 0; i < count; i++) words[i] = '';
-    return taken;
+    return words;
   }
 
   #checkBulk(length: number): void {
@@ -228,11 +243,11 @@ export class RequestParser {
 
   /** Moves the received part of the current argument out of the text. The parser does not allocate the announced length. */
   #beginPartial(): void {
-    const available = Buffer.from(this.#text.slice(this.#position), 'latin1');
+    const available = this.#text.slice(this.#position);
     const needed = this.#bulkLength + 2;
     const size = Math.min(needed, Math.max(FIRST_BULK_BUFFER_BYTES, available.length * 2));
     const bytes = Buffer.allocUnsafe(size);
-    available.copy(bytes);
+    bytes.write(available, 'latin1');
     this.#partial = { bytes, filled: available.length, needed };
     this.#text = '';
     this.#position = 0;

@@ -96,6 +96,7 @@ export const COMMANDS: readonly Command[] = [
 ];
 
 const byName = new Map(COMMANDS.map(command => [command.name, command]));
+for (const command of COMMANDS) byName.set(command.name.toUpperCase(), command);
 const byOpcode: (Command | undefined)[] = [];
 for (const command of [...COMMANDS, ...LOG_COMMANDS, ...READER_SCRIPT_COMMANDS, TIME])
   byOpcode[command.opcode] = command;

@@ -144,4 +144,24 @@ test('a large argument in many chunks arrives whole, and the command after it to
   ]);
 });
 
+test('a name that resembles the previous one stays itself, wherever the chunks are cut', () => {
+  const names = [
+    'GET',
+    'GET',
+    'SET',
+    'SEt',
+    'SETNX',
+    'SET',
+    '',
+    '',
+    'ZREMRANGEBYSCORE',
+    'ZREMRANGEBYSCORF',
+    'SET',
+  ];
+  const commands = names.map((name, at) => [name, `key${at}`]);
+  const input = bytes(commands.map(encode).join(''));
+  for (let cut = 0; cut < input.length; cut++)
+    assert.equal(parseChunks([input.subarray(0, cut), input.subarray(cut)]), commands);
+});
+
 test.run();
