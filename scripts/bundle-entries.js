@@ -7,13 +7,15 @@ import { dirname, join, posix } from 'node:path';
 import { buildFiles, writeWhole } from './build-files.js';
 
 const SETTINGS = { bundle: true, charset: 'utf8', sourcemap: true, sourcesContent: false };
-const PROGRAMS = { 'src/cli/main': 'raftkv', 'tui/main': 'raftkv-tui' };
+const PROGRAMS = ['src/cli/main', 'tui/main'];
 
 /** An old Node.js must be able to read `main.js`, so the program itself stays in its own files. */
-async function bundleMain([main, program]) {
-  const path = posix.relative(posix.dirname(main), `program/${program}.js`);
+async function bundleMain(main) {
   const setup = ({ onResolve }) =>
-    onResolve({ filter: new RegExp(`^\\./${program}\\.ts$`) }, () => ({ path, external: true }));
+    onResolve({ filter: /^\.\/raftkv[\w-]*\.ts$/ }, ({ path }) => ({
+      path: posix.relative(posix.dirname(main), `program/${posix.basename(path, '.ts')}.js`),
+      external: true,
+    }));
   const outfile = join('dist', `${main}.js`);
   await buildFiles({
     ...SETTINGS,
@@ -40,5 +42,5 @@ async function bundleTestEntry() {
 }
 
 export async function bundleEntries() {
-  await Promise.all([...Object.entries(PROGRAMS).map(bundleMain), bundleTestEntry()]);
+  await Promise.all([...PROGRAMS.map(bundleMain), bundleTestEntry()]);
 }

@@ -5,7 +5,7 @@
  * @module
  */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import protobuf from 'protobufjs';
 import { buildFiles, removeEarlier, writeWhole } from './build-files.js';
 import { licencesOf } from './licences.js';
@@ -19,6 +19,7 @@ const ENTRIES = {
   raftkv: join('src', 'cli', 'raftkv.ts'),
   index: join('src', 'index.ts'),
   check: join('src', 'harness', 'check.ts'),
+  'all-commands': join('src', 'store', 'kv', 'commands', 'all-commands.ts'),
 };
 const THREADS = [
   'backup',
@@ -80,34 +81,80 @@ const fasterInk = {
   },
 };
 
-/** Bundles the programs. Code that a program loads later stays in separate files. */
-export async function bundlePrograms() {
+/**
+ * Leaves out what `raftkv client` never loads: the other commands, and the guess for an unknown one. The store's table of commands is large
+ * and rarely needed, so it comes from the shared files.
+ */
+const clientOnly = {
+  name: 'client-only',
+  setup({ onResolve }) {
+    onResolve({ filter: /\/commands\/|\/(bench|guessed-command)\.ts$/ }, ({ path, kind }) =>
+      kind === 'dynamic-import' && path !== './commands/client.ts'
+        ? { path: `./${basename(path, '.ts')}.js`, external: true }
+        : undefined,
+    );
+  },
+};
+
+/** An `import` of a module of Node.js runs all its getters, and they load further modules that nobody uses. */
+const lazyBuiltins = {
+  name: 'lazy-builtins',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'builtin';
+    onResolve({ filter: /^node:/ }, ({ path }) => ({ path, namespace }));
+    onLoad({ filter: /./, namespace }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('${path}');`,
+    }));
+  },
+};
+
+const SETTINGS = {
+  ...MAP_SETTINGS,
+  outdir: PROGRAM,
+  bundle: true,
+  // Names stay as they are, so that users' stack traces can be read.
+  minifyWhitespace: true,
+  lineLimit: 120,
+  format: 'esm',
+  // `piscina` starts threads from its own files, and `react-devtools-core` is only for developers of ink.
+  external: ['piscina', 'react-devtools-core'],
+  define: { BUNDLED: 'true', 'process.env.NODE_ENV': '"production"' },
+  logOverride: { 'assign-to-define': 'silent' },
+  metafile: true,
+};
+
+/** Code that a program loads later stays in separate files. */
+function bundleShared() {
   const threads = THREADS.map(name => [`thread-${name}`, join('workers', `${name}.ts`)]);
-  const built = await buildFiles(
+  return buildFiles(
     {
-      ...MAP_SETTINGS,
+      ...SETTINGS,
       entryPoints: { ...ENTRIES, ...Object.fromEntries(threads) },
-      outdir: PROGRAM,
-      bundle: true,
       splitting: true,
-      // Names stay as they are, so that users' stack traces can be read.
-      minifyWhitespace: true,
-      lineLimit: 120,
-      format: 'esm',
-      // `piscina` starts threads from its own files, and `react-devtools-core` is only for developers of ink.
-      external: ['piscina', 'react-devtools-core'],
       // CommonJS packages use `require` to load modules of Node.js.
       banner: {
         js: "import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);",
       },
-      define: { BUNDLED: 'true', 'process.env.NODE_ENV': '"production"' },
-      logOverride: { 'assign-to-define': 'silent' },
-      metafile: true,
       plugins: [ownPlaces(PROGRAM), etcdApi, throttleOnly, fasterInk],
     },
     withLineMap,
   );
-  writeWhole(join(PROGRAM, LICENCES), Buffer.from(licencesOf([built.metafile])));
-  removeEarlier(PROGRAM, [built, { outputFiles: [{ path: LICENCES }] }]);
-  return [built.metafile];
+}
+
+const bundleClient = () =>
+  buildFiles(
+    {
+      ...SETTINGS,
+      entryPoints: [join('src', 'cli', 'raftkv-client.ts')],
+      plugins: [ownPlaces(PROGRAM), clientOnly, lazyBuiltins],
+    },
+    withLineMap,
+  );
+
+export async function bundlePrograms() {
+  const builds = await Promise.all([bundleShared(), bundleClient()]);
+  const metafiles = builds.map(({ metafile }) => metafile);
+  writeWhole(join(PROGRAM, LICENCES), Buffer.from(licencesOf(metafiles)));
+  removeEarlier(PROGRAM, [...builds, { outputFiles: [{ path: LICENCES }] }]);
+  return metafiles;
 }

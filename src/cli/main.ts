@@ -18,5 +18,5 @@ if (process.pid === 1) {
 
 if (isNodeRecent('raftkv')) {
   restartUnderLimit();
-  void import('./raftkv.ts');
+  void (process.argv[2] === 'client' ? import('./raftkv-client.ts') : import('./raftkv.ts'));
 }

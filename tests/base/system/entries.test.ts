@@ -50,4 +50,9 @@ test('a pool of threads runs the same form as its program', () => {
   assert.match(debugged(['dist/src/cli/main.js', ...args]), 'loaded dist/program/thread-simulate.js');
 });
 
+test('the built client is one file', () => {
+  const seen = debugged(['dist/src/cli/main.js', 'client', '--help']);
+  assert.equal(seen.match(/loaded dist\/program\/\S+/g), ['loaded dist/program/raftkv-client.js']);
+});
+
 test.run();
