@@ -24,6 +24,7 @@ import { benchCompare } from './modes/compare.ts';
 import { benchCourse } from './modes/course.ts';
 import { benchCrowd } from './modes/crowd.ts';
 import { benchDrops } from './modes/drops.ts';
+import { benchEveryday } from './modes/everyday.ts';
 import { benchFailover } from './modes/failover.ts';
 import { benchFresh } from './modes/fresh.ts';
 import { benchGiants } from './modes/giants.ts';
@@ -81,6 +82,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   build: benchBuild,
   stores: benchStores,
   peers: benchPeers,
+  everyday: benchEveryday,
   failover: benchFailover,
   idle: benchIdle,
   waiting: benchWaiting,
@@ -190,6 +192,7 @@ async function benchTargets(all: BenchFlags): Promise<void> {
     benchStores,
     benchSlowLink,
     benchPeers,
+    benchEveryday,
     benchQueues,
     benchFresh,
     benchCalls,

@@ -112,7 +112,11 @@ const FILL_PIPELINE = 64;
  *
  * @returns duration in seconds
  */
-export async function runFill(port: number, keys: number): Promise<number> {
+export async function runFill(
+  port: number,
+  keys: number,
+  valueBytes: number = DEFAULT_LOAD.valueBytes,
+): Promise<number> {
   const startedAt = performance.now();
   const { errors, firstError } = await runLoad({
     ...DEFAULT_LOAD,
@@ -121,6 +125,7 @@ export async function runFill(port: number, keys: number): Promise<number> {
     connections: FILL_CONNECTIONS,
     pipeline: FILL_PIPELINE,
     keys,
+    valueBytes,
     warmupMs: 0,
     durationMs: FILL_WITHIN_MS,
   });

@@ -37,8 +37,11 @@ export interface Served extends AsyncDisposable {
   readonly dataDirectory: string;
   /** Runs a line of the command language, such as a fault. */
   execute(line: string): Promise<void>;
-  /** Stops the process, by default cleanly, and starts it again with the data that it has stored. */
-  restart(signal?: NodeJS.Signals): Promise<void>;
+  /**
+   * Stops the process, by default cleanly, and starts it again with the data that it has stored.
+   * @returns `performance.now()` at the start of the new process
+   */
+  restart(signal?: NodeJS.Signals): Promise<number>;
   stop(): Promise<void>;
 }
 
@@ -105,7 +108,9 @@ export async function serve(options: ServeOptions): Promise<Served> {
       },
       async restart(signal) {
         await child.stop(signal);
+        const startedAtMs = performance.now();
         child = await start();
+        return startedAtMs;
       },
       [Symbol.asyncDispose](this: Served) {
         return this.stop();
