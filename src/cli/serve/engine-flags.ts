@@ -1,16 +1,17 @@
 /**
- * Tells V8 when to optimize the code of the nodes, and to keep that code through a pause.
+ * Tells V8 when to optimize the code of the nodes, to keep that code through a pause, and to collect garbage less often.
  *
  * With V8's defaults, each node's thread compiles the path of a write too late with Maglev, and soon afterwards again with TurboFan, whose threads then
  * take a third of the processors. So with many threads, TurboFan waits until the run proves long. A higher threshold for TurboFan is no alternative
  * there: many functions would never reach it, and a long run would lose a tenth of its speed.
  *
  * The flags hold for the whole process, so only `serve` sets them. The library must leave its caller's process alone, and the checker and the
- * simulator gain from early optimization.
+ * simulator gain from early optimization. Decision 19 has the alternatives.
  *
  * @module
  */
 import { setFlagsFromString } from 'node:v8';
+import { allowedMemory } from '../../base/system/allowed-memory.ts';
 import { replaceMemoryReducer } from '../../base/system/idle-collector.ts';
 
 /** V8 prints an error for a flag that it does not know. */
@@ -34,6 +35,14 @@ const COLD_FLAGS = [
 ].join(' ');
 const WARM_FLAGS = '--turbofan --minimum-invocations-after-ic-update=500';
 
+/**
+ * A node's heap is small, and its data and buffers lie outside. V8 counts them against the limit of that heap, so each 10 MB would start a full
+ * collection. With these flags, the limit has a minimum and grows with the data.
+ */
+const RARE_COLLECTION_FLAGS = '--initial-old-space-size=64 --external-memory-accounted-in-global-limit';
+/** Memory per thread from which the further garbage fits. */
+const ROOMY_BYTES = 2 ** 30;
+
 const COMPILER_FLAG = /jitless|lite.mode|maglev|turbofan|no.opt\b|optimizing.compilers/;
 
 /** Processor time of the process after which a run counts as long. Five nodes need it for about 100,000 writes. */
@@ -49,9 +58,14 @@ const hasUsualCompilers = (): boolean =>
   !COMPILER_FLAG.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '));
 
 /** Call this before any thread starts. */
-export function setEngineFlags(nodeThreads: number, coldCpuMs = COLD_CPU_MS): void {
+export function setEngineFlags(
+  nodeThreads: number,
+  coldCpuMs = COLD_CPU_MS,
+  allowedBytes = allowedMemory().bytes,
+): void {
   if (!isMeasured(process.versions.node) || !hasUsualCompilers()) return;
   replaceMemoryReducer();
+  if (allowedBytes >= nodeThreads * ROOMY_BYTES) setFlagsFromString(RARE_COLLECTION_FLAGS);
   const isMany = nodeThreads >= MANY_NODE_THREADS;
   setFlagsFromString(`${COMMON_FLAGS} ${isMany ? COLD_FLAGS : FEW_THREADS_FLAGS}`);
   if (!isMany) return;
