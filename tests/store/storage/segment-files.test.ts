@@ -129,7 +129,10 @@ test('no entry beyond the limit is read, and its damage is found when its turn c
   assert.equal(read(1, 7, 12), entriesOf(1, 2, 1));
   assert.is(disk.take(), 'open wal1 log; read wal1 128+96');
   assert.equal(read(3, 7, 6), entriesOf(3, 3, 1));
-  assert.is(refusalOf(() => read(4, 7, 6)).code, 'log-damaged');
+  assert.equal(
+    refusalOf(() => read(4, 7, 6)),
+    { code: 'log-damaged', file: segmentName(2), offset: 176, index: 4 },
+  );
 });
 
 test.run();
