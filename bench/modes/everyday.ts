@@ -21,13 +21,16 @@ import { programOf } from '../stores/contenders.ts';
 const PORTS_APART = 10;
 const RESTART_VALUE_BYTES = 1_000;
 const RESTART_KEYS = 1_000_000;
-const QUICK_RESTART_KEYS = 100_000;
 const RESTART_ROUNDS = 3;
 const WARM_UP_ROUNDS = 2;
 const CALLS_A_ROUND = 5;
+/** With `--quick`, a measure does this share of its work. */
+const QUICK_SHARE = 0.1;
 const SHARE_OF_REDIS = 0.8;
 
 const run = promisify(execFile);
+
+const scaled = (count: number, { quick }: BenchFlags): number => (quick ? QUICK_SHARE * count : count);
 
 /** Does the work of one round, and returns its duration in seconds. */
 type Round = () => Promise<number>;
@@ -60,7 +63,7 @@ async function inTurns(contenders: readonly Round[], rounds: number): Promise<nu
 
 /** A restart lasts from the start of the process until each node has returned the last key. */
 const restarts: Measure = async (clusters, flags) => {
-  const keys = flags.quick ? QUICK_RESTART_KEYS : RESTART_KEYS;
+  const keys = scaled(RESTART_KEYS, flags);
   for (const { served } of clusters) await runFill(await leaderPort(served.ports), keys, RESTART_VALUE_BYTES);
   const restart = async ({ served }: Cluster, signal: NodeJS.Signals): Promise<number> => {
     const startedAtMs = await served.restart(signal);
@@ -84,12 +87,13 @@ const restarts: Measure = async (clusters, flags) => {
 
 /** Redis gets no WAIT here, so it promises less. `redis-benchmark` is the client, because a client in JavaScript would limit the reads. */
 const commands =
-  (name: string, command: string, valueBytes: number, pipeline: number, operations: number): Measure =>
+  (name: string, command: string, valueBytes: number, pipeline: number, calls: number): Measure =>
   async (clusters, flags) => {
     if (versionOf('redis-benchmark') === null) {
       say(`redis-benchmark is absent: ${name} is not measured`);
       return [];
     }
+    const operations = scaled(calls, flags);
     const load = async (port: number, test: string, count: number): Promise<number> => {
       const options = `--csv -c 32 -r 200 -p ${port} -t ${test} -n ${count} -d ${valueBytes} -P ${pipeline}`;
       const { stdout } = await run('redis-benchmark', ['-h', DEFAULT_LOAD.host, ...options.split(' ')]);
