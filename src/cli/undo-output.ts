@@ -90,7 +90,7 @@ function conflictSection(conflicts: Conflicts, head: (count: string) => string):
 function expiringSection({ expiring, items }: Conflicts): readonly string[] {
   if (expiring === 0) return [];
   return [
-    `conflict: ${plainCount(expiring, 'deleted key')} had a deadline, as sessions and locks have. A client may have seen such a key missing:`,
+    `conflict: ${plainCount(expiring, 'key')} had a deadline, as sessions and locks have, on the key or on a field that is now missing. A client may have seen it missing:`,
     ...items.slice(-Math.min(expiring, LISTED)).map(conflictLine),
     ...restLines(expiring),
   ];

@@ -79,7 +79,7 @@ export const undoCommand = (): Command =>
           'also restore the keys with a conflict, and drop the later writes that the plan shows',
         ).conflicts('keepNewer'),
       )
-      .option('--with-expiring', 'also restore deleted keys that had a deadline, such as sessions and locks'),
+      .option('--with-expiring', 'also restore deleted keys and fields with a deadline, such as sessions'),
   )
     .option('--json', 'print JSON, with whole lists')
     .addHelpText(

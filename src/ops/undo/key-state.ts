@@ -8,6 +8,7 @@ import type { StateMachine } from '../../store/kv/state-machine.ts';
 import { NO_DEADLINE } from '../../store/kv/store/entry.ts';
 import { isUnixDeadline, wholeDeadline } from '../../store/kv/store/unix-deadline.ts';
 import { ExpiringHash } from '../../store/kv/values/expiring-hash.ts';
+import { HashValue } from '../../store/kv/values/hash-value.ts';
 import { copyOf, livingAt, typeOf, type Value } from '../../store/kv/values/value-types.ts';
 import { NO_FIELD_DEADLINES, type StoredRecord } from '../migrate/moving-key.ts';
 import { isSameRecord } from '../migrate/stored-record.ts';
@@ -46,9 +47,17 @@ export function isAlive(state: KeyState, clock: Clock): state is NonNullable<Key
   return state.deadlineMs === NO_DEADLINE || unixTimeOf(state.deadlineMs, state, clock) > clock.unixMs;
 }
 
-/** Whether the key would end by itself: it has a deadline, or each of its fields has one. */
-export const hasDeadline = ({ value, deadlineMs }: NonNullable<KeyState>): boolean =>
-  deadlineMs !== NO_DEADLINE || livingAt(value, Number.MAX_VALUE) === undefined;
+/** Whether `now` lacks something of `before` that would end by itself: the key with its deadline, or a field with one. */
+export function lacksExpiringData(before: NonNullable<KeyState>, now: KeyState, clock: Clock): boolean {
+  const nowMs = clock.unixMs + clock.aheadMs;
+  const left = isAlive(now, clock) ? livingAt(now.value, nowMs) : undefined;
+  if (left === undefined && before.deadlineMs !== NO_DEADLINE) return true;
+  const { value } = before;
+  if (!(value instanceof ExpiringHash)) return false;
+  return value
+    .dueFields(Number.MAX_VALUE, value.size)
+    .some(field => !value.isDue(field, nowMs) && !(left instanceof HashValue && left.has(field)));
+}
 
 /** Returns what has not expired of a state, for the writer of `migrate`. Null if that is nothing. */
 export function recordOf(key: string, state: KeyState, clock: Clock): StoredRecord | null {

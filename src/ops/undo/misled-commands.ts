@@ -15,7 +15,8 @@ import { globMatcher } from '../../store/kv/glob.ts';
 import type { StateMachine } from '../../store/kv/state-machine.ts';
 import { DATABASE_COUNT } from '../../store/kv/store/databases.ts';
 import { type ChangedKey, hasConflict } from './changed-key.ts';
-import { isAlive, stateOf } from './key-state.ts';
+import { excerptFor } from './excerpt.ts';
+import { isAlive } from './key-state.ts';
 import type { KeyFilter } from './selection.ts';
 
 export interface LaterCall extends Pick<Setting, 'database' | 'valueLimit'> {
@@ -37,6 +38,8 @@ export class MisledCommands {
   // The current command of the log:
   readonly #found = new Set<ChangedKey>();
   readonly #popped = new Set<ChangedKey>();
+  /** The running call, if it can build on what it reads. */
+  #reader: LaterCall | null = null;
 
   /** @param keys the keys of the mistake, by database */
   constructor(machine: StateMachine, keys: readonly ReadonlyMap<string, ChangedKey>[]) {
@@ -71,19 +74,27 @@ export class MisledCommands {
   /** Call this before the command runs. */
   willRun(call: LaterCall): void {
     const { name, args, database } = call;
+    this.#reader = null;
     const command = commandNamed(name);
     if (command === undefined || command.script !== undefined) return;
     const isScriptRead = call.isInScript && this.#countsReads;
+    const isRead = command.access === 'read' || readingWords(command, [name, ...args]) !== null;
+    if (this.#countsReads && (call.isInScript || !isRead)) this.#reader = call;
     if (hasTrait(command, 'changes-databases')) {
       for (const each of this.#databasesChangedBy(command, call)) this.#sweep(each, '*', call);
     } else if (command.keys === null) {
       if (isScriptRead && command.access === 'read')
         this.#sweep(database, command.pattern?.(args) ?? '*', call);
-    } else if (command.access === 'read' || readingWords(command, [name, ...args]) !== null) {
+    } else if (isRead) {
       if (isScriptRead) this.#noteReads(keysOf(command, args), call, this.#found);
     } else if (hasTrait(command, 'returns-elements')) {
       if (isScriptRead) this.#noteReads(keysOf(command, args), call, this.#popped);
     } else this.#willWrite(command, call);
+  }
+
+  /** Call this when the running command reads a key that it does not name, as `SORT … BY` does. */
+  lookedUp(name: string): void {
+    if (this.#reader !== null) this.#noteReads([name], this.#reader, this.#found);
   }
 
   #willWrite(command: Command, call: LaterCall): void {
@@ -102,31 +113,32 @@ export class MisledCommands {
       [...new Set(names)].map(key => {
         const changed = this.#keys[each]?.get(key);
         const isEarlier = changed !== undefined && changed.restoredBy === null && !hasConflict(changed);
-        const state = isEarlier ? changed.before : stateOf(this.#machine, each, key);
-        return { database: each, key, value: state?.value, deadlineMs: state?.deadlineMs, changed };
+        const state = isEarlier ? changed.before : this.#machine.observed(each).peek(key);
+        const value = excerptFor(command, args, state?.value);
+        return { database: each, key, value, deadlineMs: state?.deadlineMs, changed };
       }),
     );
     const { keys } = dryRun(command, args, given, this.#settingOf(call));
+    // A move to a key of the wrong type has failed, and has left its source unchanged.
+    if (this.#countsReads && keys.some(({ isChanged }) => isChanged)) this.#noteReads(names, call, this.#found);
     for (const [at, { changed }] of given.entries())
       if (changed !== undefined && open.has(changed) && keys[at]?.isChanged === true)
         this.#found.add(changed);
   }
 
   #noteReads(names: readonly string[], call: LaterCall, notes: Set<ChangedKey>): void {
-    const store = this.#machine.observed(call.database);
     for (const key of this.#keysAt(call.database, names, call))
-      if (!hasConflict(key) && (this.#wouldExist(key) || store.peek(key.key) !== undefined)) notes.add(key);
+      if (!hasConflict(key) && this.#isVisible(key)) notes.add(key);
   }
 
-  /** Notes the matching keys that the call would have found. */
+  /** Notes the matching keys that the call finds, or would have found. */
   #sweep(database: number, pattern: string, { isSelected }: LaterCall): void {
     const id = `${database} ${pattern}`;
     if (this.#swept.has(id)) return;
     this.#swept.add(id);
     const matches = globMatcher(pattern);
     for (const key of this.#keys[database]?.values() ?? []) {
-      if (key.restoredBy !== null || hasConflict(key) || !matches(key.key) || !this.#wouldExist(key))
-        continue;
+      if (key.restoredBy !== null || hasConflict(key) || !matches(key.key) || !this.#isVisible(key)) continue;
       if (isSelected(key.key)) this.#swept.delete(id);
       else this.#found.add(key);
     }
@@ -146,9 +158,11 @@ export class MisledCommands {
       .filter(({ key, restoredBy }) => restoredBy === null && !isSelected(key));
   }
 
-  #wouldExist({ before }: ChangedKey): boolean {
+  /** Whether the key exists, or would exist without the mistake. */
+  #isVisible({ database, key, before }: ChangedKey): boolean {
     const { logTimeMs, aheadMs } = this.#machine;
-    return isAlive(before, { unixMs: logTimeMs - aheadMs, aheadMs });
+    const wouldExist = isAlive(before, { unixMs: logTimeMs - aheadMs, aheadMs });
+    return wouldExist || this.#machine.observed(database).peek(key) !== undefined;
   }
 
   #settingOf({ database, valueLimit }: LaterCall): Setting {

@@ -86,6 +86,7 @@ export class Mistake {
             for (const database of databases) this.#willChange(database, store.headAt(slot).key, false);
       },
       willRun: (name, args, database, isInScript) => this.#willRun(name, args, database, isInScript),
+      lookedUp: key => this.#misled.lookedUp(key),
       undone: () => {
         this.#misled.take(false);
         this.#misled.lookAgain();

@@ -11,7 +11,7 @@ import { type StoredCommand, storedEntries } from '../../cluster/data/stored-ent
 import { livingAt, typeOf, type Value, type ValueType } from '../../store/kv/values/value-types.ts';
 import { type ChangedKey, hasConflict, type Write } from './changed-key.ts';
 import type { HistoryReplay } from './history-replay.ts';
-import { hasDeadline, isAlive, isSameState, stateOf } from './key-state.ts';
+import { isAlive, isSameState, lacksExpiringData, stateOf } from './key-state.ts';
 
 /** The first items of a list. */
 export interface Listed<Item> {
@@ -43,7 +43,7 @@ export interface Conflict extends DatabaseKey {
 }
 
 export interface Conflicts extends Listed<Conflict> {
-  /** Number of the keys that are a conflict only because they had a deadline. They come last. */
+  /** Number of the keys that are a conflict only because they, or their deleted fields, had a deadline. They come last. */
   readonly expiring: number;
   /** Number of different later commands. */
   readonly writes: number;
@@ -82,7 +82,7 @@ export interface UndoPlan {
   readonly unchanged: number;
 }
 
-/** `expiring`: the key is missing, and had a deadline. Its owner may have seen it missing, and the log has no reads. */
+/** `expiring`: the key or a field is missing, and had a deadline. Its owner may have seen it missing, and the log has no reads. */
 export type Fate = 'restore' | 'delete' | 'conflict' | 'expiring' | 'unchanged';
 
 export function fateOf({ machine, mistake }: HistoryReplay, key: ChangedKey, withExpiring: boolean): Fate {
@@ -91,7 +91,7 @@ export function fateOf({ machine, mistake }: HistoryReplay, key: ChangedKey, wit
   const [{ before }, { clock }, now] = [key, mistake, stateOf(machine, key.database, key.key)];
   if (isSameState(now, before, clock)) return 'unchanged';
   if (!isAlive(before, clock)) return 'delete';
-  return withExpiring || isAlive(now, clock) || !hasDeadline(before) ? 'restore' : 'expiring';
+  return !withExpiring && lacksExpiringData(before, now, clock) ? 'expiring' : 'restore';
 }
 
 export const sortedCounts = (counts: ReadonlyMap<string, number>): Counts =>

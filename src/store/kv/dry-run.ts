@@ -9,7 +9,7 @@ import type { Reply } from './replies/reply.ts';
 import { NO_DEADLINE } from './store/entry.ts';
 import { type CollectionValue, copyOf, livingAt, type Value } from './values/value-types.ts';
 
-/** A key before the dry run. Its value must never change afterwards. */
+/** A key before the dry run. */
 export interface GivenKey {
   readonly database: number;
   readonly key: string;
@@ -31,7 +31,7 @@ export interface DryRun {
 const RUNS_IN_A_STORE = 1024;
 let scratch: Context;
 let runs = 0;
-/** The copies that no run has changed. So many runs on a large collection copy it only once. */
+/** The copies that no run has changed. So many runs on a large collection copy it only once, until it changes. */
 const spareCopies = new WeakMap<CollectionValue, Value>();
 
 /** The command must be no script. `keys` must have each key that the command may write. */
@@ -50,7 +50,9 @@ export function dryRun(
     if (value === undefined) continue;
     const spare = typeof value === 'string' ? value : spareCopies.get(value);
     if (typeof value !== 'string') spareCopies.delete(value);
-    databases.at(database).put(key, spare ?? copyOf(value), deadlineMs);
+    databases
+      .at(database)
+      .put(key, spare !== undefined && isSameValue(spare, value) ? spare : copyOf(value), deadlineMs);
   }
   const reply = hasRightArity(command, args.length) ? command.execute(scratch, args) : null;
   const after = keys.map(({ database, key, value: given, deadlineMs = NO_DEADLINE }) => {

@@ -101,18 +101,25 @@ test('a deleted key with a deadline is a conflict, and returns only on request',
   assert.deepEqual(await store.ask('MGET session revoked'), ['1', null]);
 });
 
-test('a deleted hash whose fields all had a deadline is a conflict too', async () => {
-  await store.send(
-    'HSETEX session EX 600 FIELDS 2 a 1 b 2',
-    'HSET cart a 1',
-    'HSETEX cart EX 600 FIELDS 1 b 2',
+test('a deleted field with a deadline is a conflict too, whether or not its hash survives', async () => {
+  const hashes = ['deleted', 'replaced', 'survivor', 'changed', 'plain'];
+  await store.send(...hashes.flatMap(key => [`HSET ${key} a 1`, `HSETEX ${key} EX 600 FIELDS 1 token 2`]));
+  const selection = await mistake(
+    'DEL deleted',
+    'SET replaced text',
+    'HDEL survivor token',
+    'HSET changed token 3',
+    'HDEL plain a',
   );
-  const selection = await mistake('DEL session cart');
   const { plan } = await store.undo({ ...selection, apply: 'keep' });
-  assert.deepEqual([keysOf(plan.conflicts), plan.conflicts.expiring], ['session', 1]);
-  assert.deepEqual(await store.send('HLEN session', 'HLEN cart'), [0, 2]);
+  assert.deepEqual([keysOf(plan.conflicts), plan.conflicts.expiring], ['deleted replaced survivor', 3]);
+  assert.deepEqual(await store.send('HGET survivor token', 'HGET changed token', 'HLEN plain'), [
+    null,
+    '2',
+    2,
+  ]);
   await store.undo({ ...selection, apply: 'keep', withExpiring: true });
-  assert.equal(await store.ask('HLEN session'), 2);
+  assert.deepEqual(await store.send(...hashes.map(key => `HLEN ${key}`)), [2, 2, 2, 2, 2]);
 });
 
 test('a hash whose fields have all expired by mistake returns without a conflict', async () => {
@@ -292,7 +299,7 @@ test('groups, TTLs of fields and binary keys return, and what has expired or is 
   const earlier = await store.send(...reads);
   await mistake('MULTI', 'DEL s h', ['DEL', '\xff\x00'], 'PERSIST brief', 'FUNCTION FLUSH', 'EXEC');
   await eventually('the deadline', async () => (await store.ask('EXISTS clock')) === 0 || undefined);
-  const selection = { patterns: ['PERSIST'], since };
+  const selection = { patterns: ['PERSIST'], since, withExpiring: true };
   const { plan } = await store.undo({ ...selection, apply: 'refuse' });
   assert.deepEqual([keysOf(plan.expired), plan.functions], ['brief', ['lib']]);
   assert.deepEqual(await store.send(...reads, 'HLEN h', 'EXISTS brief'), [...earlier, 2, 0]);

@@ -15,7 +15,7 @@ const words = (line: string): Words[] => sampleWords(line, 1);
 const filled = new Replica();
 filled.runAll([
   ...sampleData(52),
-  ...words('mset a 0 n 5 copy old;hexpire hash 500 fields 1 m1;expire string3 500'),
+  ...words('mset a 0 n 5 copy old m1 7;hexpire hash 500 fields 1 m1;expire string3 500'),
 ]);
 const SNAPSHOT = takeChunks(filled.machine, 2 ** 20);
 
@@ -23,7 +23,8 @@ const SNAPSHOT = takeChunks(filled.machine, 2 ** 20);
 const OTHER_FORMS = `set string v xx;set string v nx;getex string exat 1;delex string3 ifeq abc;delifeq string3 abc;persist string3;expire list 0;hexpire hash 0 fields 1 m2
 hsetex hash fxx fields 1 m2 5;xack stream g 1-0;xackdel stream g ids 1 2-0;xtrim stream maxlen 0;xgroup destroy stream g;zadd zset xx 9 m1
 copy list list db 1;move list 1;swapdb 0 2;flushdb;sunionstore set none;renamenx a n;msetnx a 1 new 1
-xreadgroup group g other claim 0 streams stream >`;
+xreadgroup group g other claim 0 streams stream >
+lrem list 0 none;linsert list after none v;smove set3 set m2;smove set set3 none;rpush names string3 n;sort names by * store sorted;sort set3 alpha get * store sorted`;
 const CALLS: readonly Words[] = [
   ...COMMANDS.filter(({ family }) => family !== 'raft').flatMap(({ name }) =>
     words(SAMPLES[name] ?? '')
@@ -37,6 +38,7 @@ const MISTAKES: readonly (readonly Words[])[] = [
   'flushall',
   'swapdb 0 1',
   'del string list set stream copy',
+  'del m1 n',
   'mset string 0 list 0 hash 0 set 0 zset 0 stream 0 geo 0 hll 0 string3 0 new 0 b 0',
   'ltrim list 20 -1;hdel hash m1 m2;srem set m1 m4;zremrangebyrank zset 0 9;xtrim stream maxlen 9;xack stream g 1-0 2-0;persist string3;setbit string 11 1',
 ].map(words);
@@ -149,6 +151,17 @@ test('only a command that the mistake has misled is a conflict', () => {
       expected,
       call.join(' '),
     );
+});
+
+test('a key that a pattern has found is a conflict if a write or a script builds on it', () => {
+  const conflictsAfter = (wrong: string, call: Words) => play(words(wrong), [call]).conflicts.join();
+  const sort = (options: string): Words => `sort set3 alpha ${options}`.split(' ');
+  for (const call of [sort('by * store to'), sort('get * store to'), inScript(sort('get *'))])
+    assert.equal(conflictsAfter('del m1 n', call), '0 m1', call.join(' '));
+  assert.equal(conflictsAfter('hset hm2 f 1', sort('get h*->f store to')), '0 hm2');
+  for (const call of [sort('get *'), sort('get # store to'), sort('limit 1 2 get * store to')])
+    assert.equal(conflictsAfter('del m1 n', call), '', call.join(' '));
+  assert.equal(conflictsAfter('set created 1', inScript(['keys', 'cr*'])), '0 created');
 });
 
 test.run();

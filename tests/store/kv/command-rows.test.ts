@@ -111,6 +111,11 @@ for (const command of COMMANDS.filter(({ family }) => family !== 'raft')) {
     implies(has('sets-expiry'), isKept && changed.includes(first), 'sets-expiry');
     implies(has('replaces-string'), typeof next === 'string' && args.includes(next), 'replaces-string');
     implies(has('replaces-element'), !isKept && growth === 0, 'replaces-element');
+    implies(
+      has('seeks-element'),
+      typeof old === 'object' && old.type === command.family && old.texts().some(text => args.includes(text)),
+      'seeks-element',
+    );
     implies(has('adds-elements'), !isKept && growth >= 0, 'adds-elements');
     implies(growth > 0 && old !== undefined, has('adds-elements'), 'a command that adds elements says so');
     implies(

@@ -17,10 +17,9 @@ import { LONG_ELEMENTS, type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../p
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../replies/error-replies.ts';
 import { type ErrorReply, error, NIL } from '../replies/reply.ts';
 import { arrangeInSteps, orderInSteps, orderNumbers } from '../sorting.ts';
-import type { FrozenView } from '../store/frozen-view.ts';
 import type { Store } from '../store/store.ts';
 import { ListValue } from '../values/list-value.ts';
-import type { CollectionValue } from '../values/value-types.ts';
+import type { CollectionValue, Value } from '../values/value-types.ts';
 import { visitInSteps } from './sorted-sets/keep-ranks.ts';
 
 const NOT_NUMBERS = error("ERR One or more scores can't be converted into double");
@@ -72,18 +71,20 @@ function parseOptions(words: readonly string[], mayStore: boolean): SortOptions 
   return { ...options, by, gets, storeAt };
 }
 
+type ReadKey = (key: string) => Value | undefined;
+
 /**
  * Looks up the value that `pattern` names for an element. The star is replaced by the element, `->` precedes a hash field, and `#` is the element
  * itself.
  */
-function lookUp(moment: FrozenView, pattern: string, element: string): string | null {
+function lookUp(read: ReadKey, pattern: string, element: string): string | null {
   if (pattern === '#') return element;
   const star = pattern.indexOf('*');
   if (star < 0) return null;
   const arrow = pattern.indexOf('->', star + 1);
   const hasField = arrow >= 0 && arrow + 2 < pattern.length;
   const key = pattern.slice(0, star) + element + pattern.slice(star + 1, hasField ? arrow : undefined);
-  const found = moment.valueOf(key);
+  const found = read(key);
   if (found === undefined) return null;
   if (!hasField) return typeof found === 'string' ? found : null;
   const isHash = typeof found !== 'string' && found.type === 'hash';
@@ -95,11 +96,11 @@ const RESULT_BYTES = 48;
 
 /** Looks up values for one command until they exceed a size. Each element may name a long value, once for each pattern. */
 class LookUps {
-  readonly #moment: FrozenView;
+  readonly #read: ReadKey;
   #bytesLeft: number;
 
-  constructor(moment: FrozenView, maxBytes: number) {
-    this.#moment = moment;
+  constructor(read: ReadKey, maxBytes: number) {
+    this.#read = read;
     this.#bytesLeft = maxBytes;
   }
 
@@ -109,7 +110,7 @@ class LookUps {
 
   find(pattern: string, element: string): string | null {
     if (this.isExhausted) return null;
-    const found = lookUp(this.#moment, pattern, element);
+    const found = lookUp(this.#read, pattern, element);
     this.#bytesLeft -= RESULT_BYTES + pattern.length + (found?.length ?? 0);
     return found;
   }
@@ -234,6 +235,7 @@ function sortWith(mayStore: boolean): Begin {
       ...options,
       maxBytes: context.maxResultBytes,
       level: context.level,
+      lookedUp: context.databases.shared.observer?.lookedUp,
     });
     return (value?.size ?? 0) > LONG_ELEMENTS ? firstStep(steps) : finish(steps);
   };
@@ -243,6 +245,7 @@ interface Sorting extends SortOptions {
   /** Limit on the size of the values that patterns look up. */
   readonly maxBytes: number;
   readonly level: number;
+  readonly lookedUp: ((key: string) => void) | undefined;
 }
 
 function* answer(store: Store, value: Sortable | undefined, options: Sorting): PausingReply {
@@ -266,8 +269,12 @@ type Found = readonly (string | null)[];
 
 function* find(store: Store, value: Sortable | undefined, options: Sorting): Pausing<Found | ErrorReply> {
   const moment = store.moment(options.by === null && options.gets.length === 0 ? [] : undefined);
+  const read: ReadKey = key => {
+    options.lookedUp?.(key);
+    return moment.valueOf(key);
+  };
   try {
-    return yield* choose(new LookUps(moment, options.maxBytes), value, options);
+    return yield* choose(new LookUps(read, options.maxBytes), value, options);
   } finally {
     moment.end();
   }

@@ -16,6 +16,7 @@
  * - `adds-elements`: adds elements to a collection.
  * - `replaces-element`: overwrites an item of a list.
  * - `removes-named-elements`: removes the elements that its arguments name, and replies with their number.
+ * - `seeks-element`: changes a list or set only at an element that its arguments name, whatever the other elements are.
  * - `counts-elements`: returns a number of elements.
  * - `returns-elements`: gives the client elements of a collection.
  * - `finds-element`: returns the position of an element.
@@ -39,6 +40,7 @@ export type Trait =
   | 'adds-elements'
   | 'replaces-element'
   | 'removes-named-elements'
+  | 'seeks-element'
   | 'counts-elements'
   | 'returns-elements'
   | 'finds-element'

@@ -83,6 +83,10 @@ export class HeldEvents implements ChangeObserver {
     return this.observer.willRun;
   }
 
+  get lookedUp(): ChangeObserver['lookedUp'] {
+    return this.observer.lookedUp;
+  }
+
   get willChange(): ChangeObserver['willChange'] {
     return this.observer.willChange;
   }

@@ -229,7 +229,7 @@ export const LIST_EDIT_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'lrem',
-    traits: ['removes-named-elements'],
+    traits: ['removes-named-elements', 'seeks-element'],
     opcode: 340,
     arity: 4,
     cost: searching(wholeReach),
@@ -267,7 +267,7 @@ export const LIST_EDIT_COMMANDS: readonly Command[] = [
     arity: 5,
     cost: searching(wholeReach),
     keyFlags: 'RW insert',
-    traits: ['adds-elements'],
+    traits: ['adds-elements', 'seeks-element'],
     summary: 'Inserts an item before or after another',
     ...inSteps(linsert),
   },

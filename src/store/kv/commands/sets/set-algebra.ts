@@ -287,6 +287,7 @@ export const SET_ALGEBRA_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'smove',
+    traits: ['seeks-element'],
     opcode: 390,
     arity: 4,
     cost: BY_ARGUMENTS,
