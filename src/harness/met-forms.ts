@@ -7,6 +7,7 @@ import { grouped } from '../base/text/count.ts';
 import { CONVERSATION_SCENE } from './conversations/history-lines.ts';
 import { featureOf, sampleCommands } from './conversations/vocabulary.ts';
 import type { Operation } from './history/history.ts';
+import { RACE_SCENE } from './probes/races/check-race.ts';
 import { listOf } from './probes/scene.ts';
 
 export interface FormCounts {
@@ -17,13 +18,19 @@ export interface FormCounts {
   readonly medianRuns: number;
 }
 
+/** The steps whose replies are compared with the model, or with those of Redis. */
+const COMPARED_STEPS: ReadonlySet<string> = new Set([
+  ...['send', 'wait'].map(step => `probe/${CONVERSATION_SCENE}/${step}`),
+  ...['alone', 'in-turn'].map(step => `probe/${RACE_SCENE}/${step}`),
+]);
+
 export class MetForms {
   readonly #features = new Set<string>();
 
   note({ op, value }: Operation): void {
-    if (op === `probe/${CONVERSATION_SCENE}/send` || op === `probe/${CONVERSATION_SCENE}/wait`)
-      for (const line of listOf(value))
-        this.#features.add(featureOf(line.split(' ', line.startsWith('EVAL') ? 1 : undefined)));
+    if (!COMPARED_STEPS.has(op)) return;
+    for (const line of listOf(value))
+      this.#features.add(featureOf(line.split(' ', line.startsWith('EVAL') ? 1 : undefined)));
   }
 
   /** @param rows how often each race and drill has run */

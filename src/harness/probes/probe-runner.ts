@@ -43,6 +43,8 @@ const FIRST_CROWD_STREAM = 0x5000_0000;
 const FIRST_RACE_STREAM = 0x6000_0000;
 /** A race needs connections and time too, so one large race runs for every 8 conversations that may run at once. */
 const CONVERSATIONS_PER_RACE = 8;
+/** In the first pass, the round trips limit the narrow races. So this many times more of them run at once. */
+const FIRST_PASS_FACTOR = 4;
 /** Pause after a failure. Without it, a short outage would fail more conversations than a healthy store completes in several seconds. */
 const REST_AFTER_FAILURE_MS = 500;
 const CROWD_STEP_MS = 10;
@@ -111,8 +113,9 @@ export class ProbeRunner {
     if (!scenesFor(workloads, store.kind).some(({ name }) => name === RACE_SCENE)) return;
     const races = new LargeRaces();
     this.races = races;
-    for (let lane = 0; lane < maxConversations / CONVERSATIONS_PER_RACE; lane++)
-      this.#keep(this.#repeatRaces(races, lane, isOver));
+    const lanes = maxConversations / CONVERSATIONS_PER_RACE;
+    for (let lane = 0; lane < FIRST_PASS_FACTOR * lanes; lane++)
+      this.#keep(this.#repeatRaces(races, lane, () => isOver() || (lane >= lanes && !races.isInFirstPass)));
   }
 
   /** Starts no further probe. Resolves when all calls are recorded. */

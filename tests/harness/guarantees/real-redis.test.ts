@@ -17,7 +17,6 @@ import { MAX_CONVERSATIONS } from '../../../src/harness/probes/crowd.ts';
 import { Probe } from '../../../src/harness/probes/probe.ts';
 import { ProbeRunner } from '../../../src/harness/probes/probe-runner.ts';
 import { LargeRaces } from '../../../src/harness/probes/races/race-scenes.ts';
-import { RACE_FAMILIES, RACES, type Race } from '../../../src/harness/probes/races/race-table.ts';
 import { RAFTKV as TRAITS } from '../../../src/harness/probes/store-traits.ts';
 import type { TestResult } from '../../../src/harness/test-run.ts';
 import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.ts';
@@ -141,7 +140,7 @@ inLongForm(test)(
   },
 );
 
-inLongForm(test)('two passes of the large races check hundreds of calls of each family', async () => {
+inLongForm(test)('the large races meet each row quickly, and then check hundreds of its calls', async () => {
   const history: Operation[] = [];
   const pool = new ConnectionPool(reach, HANG_MS);
   const site = {
@@ -154,25 +153,23 @@ inLongForm(test)('two passes of the large races check hundreds of calls of each 
     isStopping: () => false,
   };
   const races = new LargeRaces();
-  const calls = new Map<Race, number>();
-  for (const race of [...RACES, ...RACES]) {
-    const probe = new Probe('race', `even${races.started}`, site, new LoadRandom(1));
-    await races.next().play(probe);
-    races.ended(0);
-    assert.ok(
-      probe.operations.some(({ op }) => op.endsWith('at-once')),
-      race.command,
+  const playPass = async (): Promise<number> => {
+    for (const { name } of races.counts) {
+      const probe = new Probe('race', `even${races.started}`, site, new LoadRandom(1));
+      await races.next().play(probe);
+      races.ended(0);
+      history.push(...probe.operations);
+      assert.ok(await probe.end(), name);
+    }
+    return Math.min(
+      ...races.counts.filter(({ name }) => !name.startsWith('SCAN ')).map(({ calls }) => calls),
     );
-    history.push(...probe.operations);
-    // Each set of keys gets the command from two clients in two rounds.
-    const keySets = new Set([...probe.storeKeys].map(key => key.split(':')[1]));
-    calls.set(race, (calls.get(race) ?? 0) + 4 * (keySets.size - 2));
-    await probe.end();
-  }
+  };
+  assert.is(await playPass(), 4);
+  await playPass();
+  assert.ok((await playPass()) >= 300);
   pool.close();
   assert.equal(brokenIn(judgeHistory(history).guarantees), []);
-  for (const [name, family] of Object.entries(RACE_FAMILIES))
-    assert.ok(family.reduce((sum, race) => sum + (calls.get(race) ?? 0), 0) >= 700, name);
 });
 
 if (hasProgram('redis-server')) test.run();

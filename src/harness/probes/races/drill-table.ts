@@ -31,7 +31,7 @@ SET k a → "OK"; EXPIRE k 600 XX → 0; EXPIRE k 600 GT → 0; TTL k → -1; EX
 SET k a EX 600 → "OK"; EXPIRE k 300 GT → 0; EXPIRE k 1200 LT → 0; TTL k → "about 600 s"; EXPIRE k 1200 GT → 1; TTL k → "about 1200 s"; EXPIRE k 300 LT → 1; TTL k → "about 300 s"
 GETEX k EX 600 → null; SETEX k 600 a → "OK"; GETEX k → "a"; TTL k → "about 600 s"; GETEX k PX 1200000 → "a"; TTL k → "about 1200 s"; GETEX k PERSIST → "a"; TTL k → -1
 SET k a → "OK"; EXPIREAT k 4102444800 → 1; EXPIRETIME k → 4102444800; PEXPIREAT k 4102444800500 → 1; PEXPIRETIME k → 4102444800500; EXPIRETIME j → -2; GETEX k EXAT 1 → "a"; EXISTS k → 0
-RPUSH k x → 1; EXPIRE k 600 → 1; RPOP k → "x"; RPUSH k y → 1; TTL k → -1
+RPUSH k x → 1; EXPIRE k 600 → 1; RPOP k → "x"; PTTL k → -2; RPUSH k y → 1; TTL k → -1; PTTL k → -1; SET j a GET PX 600000 → null; TTL j → "about 600 s"
 LPUSHX k a → 0; RPUSHX k a → 0; EXISTS k → 0; LPUSH k a b c → 3; RPUSH k d e → 5; LPUSHX k f g → 7; RPUSHX k h i → 9; LRANGE k 0 -1 → ["g","f","c","b","a","d","e","h","i"]
 LPOP k → null; RPOP k 2 → null; RPUSH k a b c d e f → 6; LPOP k 1 → ["a"]; RPOP k 2 → ["f","e"]; LPOP k 9 → ["b","c","d"]; EXISTS k → 0; RPUSH k a b → 2; RPOP k 9 → ["b","a"]; LLEN k → 0
 RPUSH k a b c d → 4; LRANGE k -2 -1 → ["c","d"]; LRANGE k -9 1 → ["a","b"]; LRANGE k 2 9 → ["c","d"]; LRANGE k 2 1 → []; LRANGE k 4 5 → []; LINDEX k -1 → "d"; LINDEX k 4 → null; LINDEX k -5 → null

@@ -14,7 +14,7 @@ import { DRILLS } from './right-replies.ts';
 const MIN_WIDTH = 2;
 const FIRST_WIDTH = 16;
 const MAX_WIDTH = 64;
-/** Races become wider while they take less time than this. So a slow store still plays every row, and has time for the conversations. */
+/** Races become wider while they take less time than this. So a slow store still has time for the conversations. */
 const PROMPT_MS = 700;
 
 export const SMALL_RACE: Scene = {
@@ -42,24 +42,33 @@ const ROWS: readonly Row[] = [
   .sort((a, b) => a.place - b.place)
   .map(({ row }) => row);
 
-/** Goes through the tables again and again, so that each row gets about the same number of calls. */
+/**
+ * Goes through the tables again and again, so that each row gets about the same number of calls. The first pass is narrow, so that a short test
+ * and a slow store still meet every row.
+ */
 export class LargeRaces {
   started = 0;
   /** How often each row has run. */
   readonly counts = ROWS.map(({ name }) => ({ name, calls: 0 }));
   #width = FIRST_WIDTH;
 
+  get isInFirstPass(): boolean {
+    return this.started < ROWS.length;
+  }
+
   next(): Scene {
+    const width = this.isInFirstPass ? 1 : Math.round(this.#width);
     const at = this.started++ % ROWS.length;
     const [row, count] = [ROWS[at] as Row, this.counts[at] as { calls: number }];
     const play = async (probe: Probe): Promise<void> => {
-      const calls = await row.play(probe, Math.round(this.#width));
+      const calls = await row.play(probe, width);
       count.calls += calls;
     };
     return { play, check: checkRace };
   }
 
   ended(durationMs: number): void {
+    if (this.isInFirstPass) return;
     const width = this.#width * (durationMs < PROMPT_MS ? 1.1 : 0.9);
     this.#width = Math.max(MIN_WIDTH, Math.min(MAX_WIDTH, width));
   }
