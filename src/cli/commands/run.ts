@@ -31,7 +31,7 @@ import { type FinishedRun, junitCaseOf, reportOf, runJson, verdictText } from '.
 import { runOnNewCluster } from '../run/script-run.ts';
 import { searchSeeds, searchText } from '../run/seed-search.ts';
 import { type ShrunkScript, shrinkScript } from '../run/shrink-script.ts';
-import { writeReports, writeRunJunit } from '../run/write-reports.ts';
+import { removeReport, writeReports, writeRunJunit } from '../run/write-reports.ts';
 
 interface RunFlags extends InputFlags {
   readonly seed?: number;
@@ -119,12 +119,13 @@ export const runCommand = (): Command =>
     .addHelpText('after', () => `\n${languageSummary()}`)
     .action(runWithJunit);
 
-/** A run that ends without a verdict must not leave the passing file of an earlier one. */
+/** A run that ends without a verdict must not leave the passing files of an earlier one. */
 async function runWithJunit(paths: readonly string[], flags: RunFlags): Promise<void> {
   const fail = (failure: string): void => {
     const ofRun = { name: paths.join(' '), elapsedMs: 0, failure, details: failure };
     if (flags.report !== undefined) writeRunJunit(flags.report, [ofRun]);
   };
+  if (flags.report !== undefined) removeReport(flags.report);
   fail('the run has not ended');
   await run(paths, flags).catch(error => {
     fail(messageOf(error));

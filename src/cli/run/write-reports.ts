@@ -5,8 +5,9 @@
  * @module
  */
 
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.ts';
+import { hasContent, reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.ts';
 import { type JunitCase, writeJunit } from '../../harness/report/junit.ts';
 import {
   type ScriptResult,
@@ -17,11 +18,12 @@ import {
 import { makeDirectory } from '../../store/storage/disk/make-directory.ts';
 
 const PAGE = 'report.html';
+const SUMMARY = 'summary.json';
 
 const write = (directory: string, page: string, summary: unknown): void => {
   makeDirectory(reportFolder(directory));
   writeOutputFile(join(directory, PAGE), page, 'umask');
-  writeJsonFile(join(directory, 'summary.json'), summary, 'umask');
+  writeJsonFile(join(directory, SUMMARY), summary, 'umask');
 };
 
 /** Returns folder names based on the scripts' names. A number is added to repeated names. */
@@ -34,6 +36,12 @@ const folderNames = (results: readonly ScriptResult[]): readonly string[] => {
     return count === 1 ? name : `${name}-${count}`;
   });
 };
+
+/** Removes the page and the summary of an earlier run. `reportFolder` refuses files that raftkv has not written. */
+export function removeReport(directory: string): void {
+  const paths = [PAGE, SUMMARY].map(name => join(reportFolder(directory), name));
+  for (const path of paths.filter(hasContent)) rmSync(path);
+}
 
 export function writeRunJunit(directory: string, cases: readonly JunitCase[]): string {
   makeDirectory(directory);

@@ -1,6 +1,6 @@
 /** Tests what programs get from a script: the result of `runScript`, and the JUnit file. */
 import * as assert from 'node:assert/strict';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
@@ -68,11 +68,12 @@ test('--report writes one JUnit test for each script, and replaces its own file'
   );
 });
 
-test('--report leaves no passing JUnit file after a syntax error', () => {
+test('--report leaves no passing file after a syntax error', () => {
   const report = join(folder, 'mistake');
   for (const text of [FAILOVER, 'kil 1'])
     raftkv('run', saved('edited.chaos', text), '--simulated', '--report', report);
   assert.match(readFileSync(join(report, 'junit.xml'), 'utf8'), /failures="1"[\s\S]*perhaps kill/);
+  assert.deepEqual(readdirSync(report), ['junit.xml']);
 });
 
 test('--report keeps the JUnit file of try', () => {

@@ -4,11 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { BugWatch } from '../../../src/base/text/bug-log.ts';
 import { createInterpreter } from '../../../src/cluster/chaos/interpreter.ts';
 import { quoteText } from '../../../src/cluster/chaos/language/quote.ts';
 import type { Execute } from '../../../src/cluster/chaos/local-files.ts';
 import { withRemoteRecordings } from '../../../src/cluster/chaos/remote-recordings.ts';
 import { scriptExecutor } from '../../../src/cluster/chaos/script/script-executor.ts';
+import { planted } from '../../helpers/planted.ts';
 import { FakeControl } from './fake-control.ts';
 
 const local = (execute: Execute): Execute => scriptExecutor({ execute });
@@ -63,5 +65,18 @@ test('neither script replaces a file that has appeared during the recording', as
   assert.equal(Object.keys(after).toSorted(), ['a-2.chaos', 'a.chaos']);
   assert.is(after['a.chaos'], 'mine');
 });
+
+test(
+  'a bug in the simulation is recorded, and the script is written without its check',
+  planted(async () => {
+    const watch = new BugWatch();
+    const tryDraft = () => Promise.reject(new TypeError('planted'));
+    const interpreter = createInterpreter(new FakeControl(3), { tryDraft });
+    for (const line of ['record a.chaos', 'kill 1']) await interpreter.execute(line);
+    const result = await interpreter.execute('record stop');
+    assert.match(JSON.stringify(result), /not checked.*planted/);
+    assert.is(watch.bugs?.first.message, 'TypeError: planted');
+  }),
+);
 
 test.run();
