@@ -23,7 +23,7 @@ const ALLOWED: readonly (readonly [file: string, names: string, reason: string])
   ['src/cluster/chaos/script/recorded-lines.ts', 'xautoclaim xclaim xreadgroup', 'words of printed lines'],
   ['src/cluster/chaos/script/recorded-replies.ts', 'memory object', 'replies about the server'],
   ['src/cluster/gateway/batching/segment.ts', 'script select', 'what Redis counts as data'],
-  ['src/cluster/gateway/commands/key-specifications.ts', '*', 'the text of COMMAND'],
+  ['src/cluster/gateway/commands/key-specifications.ts', 'get set', 'the option GET of SET'],
   ['src/store/engine/etcd/supported-commands.ts', 'fcall function', 'what the etcd engine lacks'],
   ['src/store/kv/key-event-names.ts', 'expire set', 'names of events'],
   ['tools/lab/page/picture/commands.ts', '*', "short forms of the lab's own calls"],
@@ -33,7 +33,6 @@ const ALLOWED: readonly (readonly [file: string, names: string, reason: string])
     'copy flushall flushdb function move script swapdb',
     'reads their arguments for another server',
   ],
-  ['tools/try/verdict/findings/patterns/write-effects.ts', 'rename renamenx', 'two spellings of one command'],
 ];
 
 const namesAmong = (words: Iterable<string>): string[] =>

@@ -120,7 +120,8 @@ export class MisledCommands {
     );
     const { keys } = dryRun(command, args, given, this.#settingOf(call));
     // A move to a key of the wrong type has failed, and has left its source unchanged.
-    if (this.#countsReads && keys.some(({ isChanged }) => isChanged)) this.#noteReads(names, call, this.#found);
+    if (this.#countsReads && keys.some(({ isChanged }) => isChanged))
+      this.#noteReads(names, call, this.#found);
     for (const [at, { changed }] of given.entries())
       if (changed !== undefined && open.has(changed) && keys[at]?.isChanged === true)
         this.#found.add(changed);

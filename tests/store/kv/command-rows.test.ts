@@ -108,6 +108,11 @@ for (const command of COMMANDS.filter(({ family }) => family !== 'raft')) {
       typeof old === 'string' && !args.includes(old) && isKept,
       'deletes-if-equal',
     );
+    implies(
+      old !== undefined && next === undefined && changed.length > 1,
+      has('renames-key', 'crosses-databases'),
+      'renames-key',
+    );
     implies(has('sets-expiry'), isKept && changed.includes(first), 'sets-expiry');
     implies(has('replaces-string'), typeof next === 'string' && args.includes(next), 'replaces-string');
     implies(has('replaces-element'), !isKept && growth === 0, 'replaces-element');

@@ -80,6 +80,17 @@ export function replacedTexts([name = '', ...args]: readonly string[]): readonly
   );
 }
 
+/** The list's length is unknown, so an index from the tail matches only a read of that one item. */
+function listItemAt(
+  { key, field }: TextPlace,
+  [list, from, to = from]: readonly string[],
+): number | undefined {
+  if (key !== list || field === null) return undefined;
+  if (field === from && field === to) return 0;
+  const [index, start, stop] = [Number(field), Number(from), Number(to)];
+  return start >= 0 && index >= start && (stop < 0 || index <= stop) ? index - start : undefined;
+}
+
 /** A field that no call names. Only a read of all fields returns it. */
 const OTHER_FIELD = '\0';
 
@@ -90,8 +101,7 @@ export const itemsReadBy = memoized(
   ([name = '', ...args]: readonly string[]): ((place: TextPlace) => number | 'after-field' | undefined) => {
     const command = commandNamed(name);
     if (command === undefined || !isCommandWith(name, 'reads-string', 'reads-values')) return () => undefined;
-    if (command.family === 'list')
-      return ({ key, field }) => (key === args[0] && field === args[1] ? 0 : undefined);
+    if (command.family === 'list') return place => listItemAt(place, args);
     const idOf = (key: string, field: string | null): string => JSON.stringify([key, field]);
     const ids: string[] = [];
     const { reply } = runOn(command, args, key =>

@@ -31,13 +31,6 @@ export function keyFlags(
   return (ofKeys[Math.min(at, ofKeys.length - 1)] ?? flags).split(' ');
 }
 
-/** Commands whose access to the key depends on their options. */
-const VARIABLE_FLAGS: Readonly<Record<string, string>> = {
-  bitfield: 'RW access update',
-  delex: 'RW delete',
-  set: 'RW access update',
-};
-
 const map = (facts: Readonly<Record<string, Reply>>): Reply => ({
   kind: 'map',
   items: Object.entries(facts).flat(),
@@ -79,9 +72,14 @@ function placesOf({ first, last, step, specification }: KeyPositions, groups: nu
 
 /** Returns an empty list for a command without keys, or whose subcommands have the keys. */
 export function keySpecifications(command: Command): readonly Reply[] {
-  const { name, access, keys, hasSubcommands, keyFlags = DEFAULT_FLAGS[access] } = command;
+  const {
+    access,
+    keys,
+    hasSubcommands,
+    variableKeyFlags: variable,
+    keyFlags = DEFAULT_FLAGS[access],
+  } = command;
   if (keys === null || hasSubcommands === true) return [];
-  const variable = VARIABLE_FLAGS[name];
   const groups = variable === undefined ? keyFlags.split('|') : [`${variable} variable_flags`];
   return placesOf(keys, groups.length).map((each, at) => {
     const [place = '', own] = each.split(' @ ').reverse();

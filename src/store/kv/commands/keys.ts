@@ -266,6 +266,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'rename',
+    traits: ['renames-key'],
     opcode: 69,
     arity: 3,
     cost: RENAMING,
@@ -280,6 +281,7 @@ export const KEY_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'renamenx',
+    traits: ['renames-key'],
     opcode: 70,
     arity: 3,
     cost: RENAMING,

@@ -8,10 +8,11 @@
 /**
  * - `looks-up`: replies with nil or 0 if one key, field or member is missing.
  * - `reads-string`: returns whole strings and keeps them.
- * - `reads-values`: returns the values of fields, the scores of members or an item of a list, and keeps them.
+ * - `reads-values`: returns the values of fields, the scores of members or the items of a list, and keeps them.
  * - `replaces-string`: stores whole strings, whatever the keys held before.
  * - `deletes-key`: removes keys and returns nothing of their content.
  * - `deletes-if-equal`: can remove a key only if it has a given value.
+ * - `renames-key`: gives a whole value another name.
  * - `sets-expiry`: only changes when a key expires.
  * - `adds-elements`: adds elements to a collection.
  * - `replaces-element`: overwrites an item of a list.
@@ -36,6 +37,7 @@ export type Trait =
   | 'replaces-string'
   | 'deletes-key'
   | 'deletes-if-equal'
+  | 'renames-key'
   | 'sets-expiry'
   | 'adds-elements'
   | 'replaces-element'

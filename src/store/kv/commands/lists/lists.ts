@@ -165,7 +165,7 @@ export const LIST_COMMANDS: readonly Command[] = [
     opcode: 133,
     arity: 4,
     cost: byElements(spanReach),
-    traits: ['returns-elements'],
+    traits: ['returns-elements', 'reads-values'],
     summary: 'Returns the items between two positions',
     ...inSteps(lrange),
   },

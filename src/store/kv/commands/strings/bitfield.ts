@@ -203,6 +203,7 @@ function bitfieldRo(context: Context, args: readonly string[]): Reply {
 export const BITFIELD_COMMANDS: readonly Command[] = [
   {
     name: 'bitfield',
+    variableKeyFlags: 'RW access update',
     opcode: 402,
     arity: -2,
     cost: sizedBelowLevel4(PATCH),

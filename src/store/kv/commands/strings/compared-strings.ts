@@ -140,6 +140,7 @@ export const COMPARED_STRING_COMMANDS: readonly Command[] = [
   },
   {
     name: 'delex',
+    variableKeyFlags: 'RW delete',
     traits: ['deletes-if-equal'],
     opcode: 621,
     arity: -2,

@@ -253,6 +253,7 @@ export const STRING_COMMANDS: readonly Command[] = [
   {
     ...writes,
     name: 'set',
+    variableKeyFlags: 'RW access update',
     opcode: 17,
     arity: -3,
     cost: COMPARED_SET,

@@ -3,9 +3,10 @@
  *
  * @module
  */
+import { isCommandWith } from '../../../../../src/store/kv/command-facts.ts';
 import { hasTrait } from '../../../../../src/store/kv/execution/usage.ts';
 import { type KeyChange, membersChangedBy, nameOf, typeOf, valuesChangedBy } from '../change.ts';
-import { isDeletion, isNamed, isOverwrite, type ProgramOperation } from '../operation.ts';
+import { isDeletion, isOverwrite, type ProgramOperation } from '../operation.ts';
 import { effectsOf, MAX_WRITES } from '../operation-effects.ts';
 import { keyFormOf } from '../text-form.ts';
 
@@ -128,7 +129,7 @@ function linksIn(edits: readonly KeyChange[], side: 'came' | 'left'): readonly (
 
 function effectsOfWrite(write: ProgramOperation, all: readonly KeyChange[]): WriteEffects {
   // RENAME completes its move by itself, also if the destination had the same elements.
-  const changes = isNamed(write, /^rename/i) ? [] : all;
+  const changes = isCommandWith(write.call.args[0] ?? '', 'renames-key') ? [] : all;
   // A program that deletes a whole key does not take its elements.
   const edits = isDeletion(write) ? [] : changes;
   const members = edits.filter(change => !isHash(change)).map(membersChangedBy);
