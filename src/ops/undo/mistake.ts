@@ -17,7 +17,7 @@ import type { ChangedKey, Write } from './changed-key.ts';
 import { type Clock, isSameState, type KeyState, stateOf } from './key-state.ts';
 import { acceptedIndexIn, isUndoKey, markerIn } from './marker.ts';
 import { MisledCommands } from './misled-commands.ts';
-import { ALL_KEYS, type KeyFilter, type Selector } from './selection.ts';
+import { ALL_KEYS, type KeyFilter, NO_KEYS, type Selector } from './selection.ts';
 
 /** A key that the current command is changing. */
 interface OpenChange {
@@ -131,7 +131,8 @@ export class Mistake {
           else if (known?.restoredBy === null) this.#addLater(known, write, state);
         }
       }
-      for (const key of this.#misled.take(this.#hasWritten)) this.#addLater(key, write);
+      for (const key of this.#misled.take(this.#hasWritten))
+        if (this.commands.at(-1) !== write || !isSelected(key.key)) this.#addLater(key, write);
       if (this.#mayChangeLibraries) this.#compareLibraries(write, isSelected === ALL_KEYS);
       this.#open.clear();
     }
@@ -151,12 +152,15 @@ export class Mistake {
     }
     this.#filter ??= this.#filterAt(record);
     this.#valueLimit ??= readHeader(this.#batch).valueLimit;
+    // `--match del --apply` reverts the one DEL that its plan shows. A logout that has found nothing matches too, but is no part of that mistake.
+    const isBeyondPlan =
+      this.#selector.isOpenEnded && this.commands.length === 1 && !isCommandWith(name, 'changes-databases');
     this.#misled.willRun({
       name,
       args,
       database,
       isInScript,
-      isSelected: this.#filter,
+      isSelected: isBeyondPlan ? NO_KEYS : this.#filter,
       valueLimit: this.#valueLimit,
     });
   }

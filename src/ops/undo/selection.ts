@@ -30,7 +30,7 @@ export interface Selection {
 export type KeyFilter = (key: string) => boolean;
 
 export const ALL_KEYS: KeyFilter = () => true;
-const NO_KEYS: KeyFilter = () => false;
+export const NO_KEYS: KeyFilter = () => false;
 
 /** A glob would make `s*` select each SET, so a name must be whole. */
 const isName = (pattern: string): boolean => isUndoKey(pattern) || commandNamed(pattern)?.access === 'write';
@@ -51,12 +51,15 @@ function namesItsKeys([name = '']: StoredCommand): boolean {
 }
 
 export class Selector {
+  readonly isOpenEnded: boolean;
   readonly #span: LogSpan;
   readonly #places: ReadonlySet<string>;
   readonly #names: ReadonlySet<string>;
   readonly #keys: KeyFilter;
 
-  constructor({ places, patterns }: Selection, span: LogSpan) {
+  constructor(selection: Selection, span: LogSpan) {
+    const { places, patterns } = selection;
+    this.isOpenEnded = isOpenEnded(selection);
     this.#span = span;
     this.#places = new Set(places.map(placeText));
     this.#names = new Set(patterns.filter(isName).map(name => name.toLowerCase()));

@@ -164,4 +164,19 @@ test('a key that a pattern has found is a conflict if a write or a script builds
   assert.equal(conflictsAfter('set created 1', inScript(['keys', 'cr*'])), '0 created');
 });
 
+test('without --since, a matching command that changes nothing is a conflict, unless it repeats a flush', () => {
+  const conflictsOf = (pattern: string, lines: string): string => {
+    const replica = newReplica();
+    const span = { first: { index: replica.machine.lastApplied + 1 }, last: { index: Infinity } };
+    const selector = new Selector({ places: [], patterns: [pattern], id: '' }, span);
+    const mistake = new Mistake(replica.machine, selector, () => START_MS);
+    for (const call of words(lines)) replica.runAll([call]);
+    return [...mistake.keys().filter(hasConflict)].map(({ key }) => key).join();
+  };
+  assert.equal(conflictsOf('del', 'del set set3;del set3'), 'set3');
+  assert.equal(conflictsOf('set*', 'flushall;srem set3 m1'), 'set3');
+  assert.equal(conflictsOf('set*', 'srem set3 m1;srem set3 m2'), '');
+  assert.equal(conflictsOf('flushall', 'flushall;flushall'), '');
+});
+
 test.run();
