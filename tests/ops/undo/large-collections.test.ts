@@ -6,6 +6,7 @@ import { SAMPLES, sampleData, sampleWords } from '../../../bench/loads/command-s
 import { Mistake } from '../../../src/ops/undo/mistake.ts';
 import { Selector } from '../../../src/ops/undo/selection.ts';
 import { COMMANDS } from '../../../src/store/kv/commands/all-commands.ts';
+import type { Collection } from '../../../src/store/kv/values/collection.ts';
 import { ListValue } from '../../../src/store/kv/values/list-value.ts';
 import { COLLECTION_TYPES } from '../../../src/store/kv/values/value-types.ts';
 import { Replica, START_MS, takeChunks } from '../../store/kv/replica.ts';
@@ -37,9 +38,11 @@ function workOf(sample: string, isObserved: boolean): number {
   };
   repeat(0, 2);
   const looks = mock.method(ListValue.prototype, 'at').mock;
-  const copies = COLLECTION_TYPES.map(type => mock.method(Object.getPrototypeOf(type.create()), 'copy').mock);
+  const copies = COLLECTION_TYPES.map(
+    type => mock.method(Object.getPrototypeOf(type.create()) as Collection, 'copy').mock,
+  );
   repeat(2, 12);
-  const sizes = copies.flatMap(({ calls }) => calls.map(({ result }) => (result as { size: number }).size));
+  const sizes = copies.flatMap(({ calls }) => calls.map(({ result }) => result?.size ?? 0));
   const work = sizes.reduce((sum, size) => sum + size, looks.callCount());
   mock.reset();
   return work;

@@ -75,7 +75,7 @@ const NO_FIELDS: Record<keyof Command, undefined> = {
   variantName: undefined, keyFlags: undefined, hasSubcommands: undefined, reading: undefined, events: undefined,
   removalEvent: undefined, waiting: undefined, summary: undefined, difference: undefined, takes: undefined,
   stores: undefined, increment: undefined, ttlMs: undefined, readsPending: undefined, script: undefined,
-  readingSubcommands: undefined, pattern: undefined,
+  readingSubcommands: undefined, pattern: undefined, variableKeyFlags: undefined,
 };
 
 // biome-ignore format: only the names matter
