@@ -109,9 +109,13 @@ inLongForm(test)(
   async () => {
     let calls = 0;
     let widest = 0;
+    const races = new Set<string | undefined>();
     const proxy = await openProxy(port, ({ toStore }) => ({
       request: words => {
-        const place = Number(/:race:\d+\}:(\d+):k$/.exec(words[1] ?? '')?.[1] ?? -1);
+        const [, probe, keySet = ''] = /:race:(\d+)\}:(\w+):k$/.exec(words[1] ?? '') ?? [];
+        // Unlike a drill, a race first runs in turn.
+        if (keySet.startsWith('turn')) races.add(probe);
+        const place = races.has(probe) && /^\d+$/.test(keySet) ? Number(keySet) : -1;
         widest = Math.max(widest, place + 1);
         const lies = words[0] === 'INCR' && place >= 0 && ++calls === 200;
         toStore(lies ? words.with(0, 'DECR') : words);
@@ -161,9 +165,9 @@ inLongForm(test)('the large races meet each row quickly, and then check hundreds
       history.push(...probe.operations);
       assert.ok(await probe.end(), name);
     }
-    return Math.min(
-      ...races.counts.filter(({ name }) => !name.startsWith('SCAN ')).map(({ calls }) => calls),
-    );
+    // A scan stays narrow, and Redis 7.0 lacks HEXPIRE.
+    const rows = races.counts.filter(({ name }) => !/^SCAN |HEXPIRE/.test(name));
+    return Math.min(...rows.map(({ calls }) => calls));
   };
   assert.is(await playPass(), 4);
   await playPass();
