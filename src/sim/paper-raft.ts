@@ -28,7 +28,7 @@ export interface PaperOptions {
   readonly skipsNoOp?: true;
 }
 
-const PAPER_CONFIG: Partial<RaftConfig> = {
+export const PAPER_CONFIG: Partial<RaftConfig> = {
   preVote: false,
   checkQuorum: false,
   concedes: false,
@@ -53,8 +53,30 @@ export function installPaperRaft(patches: Patches, { hasRetries, skipsNoOp }: Pa
   plainReplication(patches);
   fewResends(patches);
   plainTime(patches);
-  if (!hasRetries) patches.method(Proposals, 'leaderChanged', () => () => undefined);
+  if (!hasRetries) withoutRetries(patches);
   if (skipsNoOp) withoutNoOp(patches);
+}
+
+/** A node sends no write again. A write to an earlier leader ends when the node has applied an entry of the current term without it. */
+function withoutRetries(patches: Patches): void {
+  const sentToEarlierLeaders = new WeakMap<Proposals, number>();
+  patches.method(
+    Proposals,
+    'leaderChanged',
+    () =>
+      function () {
+        sentToEarlierLeaders.set(this, this.exchange.sent);
+      },
+  );
+  patches.method(
+    Proposals,
+    'termApplied',
+    () =>
+      function () {
+        const last = sentToEarlierLeaders.get(this) ?? 0;
+        this.superseded(sequence => sequence <= last, 'the log of the new leader does not have this write');
+      },
+  );
 }
 
 /** A node tells the sender of every outdated request its term. */

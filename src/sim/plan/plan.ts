@@ -124,6 +124,8 @@ export interface Plan {
   readonly electionTicks: number;
   /** For the figures of the lab, whose timers move in small steps. Default: 1. Plan files do not have it. */
   readonly heartbeatTicks?: number;
+  /** Timeout of a request, for figures without timers. Default: six election timeouts. Plan files do not have it. */
+  readonly requestTicks?: number;
   /** Election timeouts of the first nodes, if the nodes have configs of their own. */
   readonly electionTicksOfNodes?: readonly number[];
   /** Whether the clients' reads of registers use the leader's lease. */

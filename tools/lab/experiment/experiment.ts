@@ -124,10 +124,10 @@ function storyPlan(
   { nodes, spares = 0, hasTimers, sendsSingleEntries, syncMs = 0 }: Setting,
   experiment: Experiment,
 ): Plan {
-  // Heartbeats leave every 100 ms. Timeouts take 300 to 600 ms, or else longer than any link can play.
+  // Heartbeats leave every 100 ms. Timeouts take 300 to 600 ms, or else longer than any link can play. A call then ends after 3 s, which no figure lasts.
   const timers = hasTimers
     ? { tickMs: 5, heartbeatTicks: 20, electionTicks: 60 }
-    : { electionTicks: 100_000 };
+    : { electionTicks: 100_000, requestTicks: 30 };
   const plan = directedPlan({ sendsSingleEntries: sendsSingleEntries === true }, experiment);
   return { ...plan, nodes, spares, syncMs, ...timers };
 }

@@ -277,11 +277,11 @@ export class Proposals {
   }
 
   /** Called when another node's state replaced the state of this node. The replies of the batches in it are lost, and all others go on. */
-  superseded(contains: (sequence: number) => boolean): void {
+  superseded(contains: (sequence: number) => boolean, why = 'a snapshot replaced the log it was in'): void {
     for (const flight of [...this.#flights.values()]) {
       if (!contains(flight.sequence)) continue;
       this.#remove(flight);
-      this.#finish(unknown(flight.id, 'a snapshot replaced the log it was in'));
+      this.#finish(unknown(flight.id, why));
     }
     this.#unsent = this.#unsent.filter(flight => this.#flights.has(flight.sequence));
   }
