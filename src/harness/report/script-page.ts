@@ -5,7 +5,6 @@
  */
 
 import { plainCount } from '../../base/text/count.ts';
-import { directionOf } from '../../base/text/direction.ts';
 import { shorten } from '../../base/text/shorten.ts';
 import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
 import type { Violation } from '../check.ts';
@@ -70,11 +69,15 @@ function purposeOf(text: string): string {
   return comment.join(' ').trim();
 }
 
+const QUOTED_OR_COMMENT = /(?<=^|\s)("(?:[^"\\\n]|\\.)*"|'[^'\n]*'|#.*)/;
+
 /** The commands keep the order of their words, and each comment is a sentence. */
 const scriptHtml = (text: string): string =>
   text
-    .split(/(?<=(?:^|\s)#)([^"\n]*)$/m)
-    .map((part, at) => (at % 2 === 0 || directionOf(part) === 'ltr' ? wordsHtml(part) : sentenceHtml(part)))
+    .split(QUOTED_OR_COMMENT)
+    .map((part, at) =>
+      at % 2 === 1 && part.startsWith('#') ? `#${sentenceHtml(part.slice(1))}` : wordsHtml(part),
+    )
     .join('');
 
 const failureOf = ({ steps }: ScriptResult): ReportedStep | undefined => steps.findLast(({ ok }) => !ok);

@@ -5,6 +5,7 @@
  */
 
 import { count } from '../../base/text/count.ts';
+import { colourOf } from '../../contract/faults/fault-kinds.ts';
 import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
 import { GAP_MS, lengthOf } from '../load/gaps.ts';
 import type { Measurements } from '../load/measure.ts';
@@ -141,13 +142,30 @@ export function timelineSections(over: OverTime): readonly Section[] {
   ];
 }
 
+/** In virtual time, a command and its change of the matrix have one time, which two clocks round differently. */
+const ROUNDING_MS = 0.001;
+
+/** A period lasts until its repair has replied. The matrix can be perfect earlier, and then a fault of the matrix has ended. */
+function shownEndOf({ kind, line, fromMs, toMs }: FaultPeriod, matrices: readonly MatrixChange[]): number {
+  if (!['partition', 'drop'].includes(colourOf(kind)) || /\bfilter\b/i.test(line)) return toMs;
+  // The first change may still show the repair of an earlier fault.
+  const healed = matrices
+    .filter(({ atMs }) => atMs >= fromMs - ROUNDING_MS)
+    .find(({ rows }, at) => at > 0 && rows.flat().every(drop => drop === 0));
+  return Math.min(toMs, healed?.atMs ?? toMs);
+}
+
 export const timelineData = ({ scale, faults, timeline }: OverTime): string =>
   embeddedJson('timeline-data', {
     fromMs: scale.fromMs,
     toMs: scale.toMs,
     roles: timeline?.roles ?? [],
     matrices: timeline?.matrices ?? [],
-    faults: faults.map(({ fromMs, toMs, line }) => ({ fromMs, toMs, line })),
+    faults: faults.map(fault => ({
+      fromMs: fault.fromMs - ROUNDING_MS,
+      toMs: shownEndOf(fault, timeline?.matrices ?? []) - ROUNDING_MS,
+      line: fault.line,
+    })),
   });
 
 function chartsSection(over: OverTime): Section {

@@ -100,6 +100,9 @@ for (const flags of [['--simulated'], []]) {
     assert.match(await report.locator('.lead').innerText(), /open.*paid/);
     assert.match(rows, /isolate \$f \(\$f = \d\)/);
     assert.match(await report.locator('#faults').innerText(), /isolate \$f \(\$f = \d\)/);
+    assert.match(await report.locator('.fault-bar').innerText(), /isolate \$f \(\$f = \d\)/);
+    await report.locator('.thumb').last().click();
+    assert.match(await report.locator('#moment-text').innerText(), /isolate \$f \(\$f = \d\)/);
 
     const replay = await open('s.html');
     const verdict = await replay.locator('.verdict').innerText();

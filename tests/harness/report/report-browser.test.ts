@@ -34,14 +34,18 @@ const test = suite('report in a browser');
 
 const EMPTY_TIMELINE = scripts[0].timeline;
 
-/** Changes of the matrix at times between the steps of the slider. Each has its own loss. */
-const MATRICES = [0.2, 2.1, 2.1, 403.4, 407.9, 1_234.5, 2_002.49].map((atMs, at) => ({
+const matrixAt = (atMs: number, drop: number) => ({
   atMs,
   rows: [
-    [0, (at + 1) / 10],
+    [0, drop],
     [0, 0],
   ],
-}));
+});
+
+/** Changes of the matrix at times between the steps of the slider. Each has its own loss. */
+const MATRICES = [0.2, 2.1, 2.1, 403.4, 407.9, 1_234.5, 2_002.49].map((atMs, at) =>
+  matrixAt(atMs, (at + 1) / 10),
+);
 
 const CODER = '👩🏽‍💻';
 const stepOf = (command: string, answer: string) => ({
@@ -77,6 +81,24 @@ const PAGES = {
     faults: result.faults.slice(0, 1),
     timeline: { ...EMPTY_TIMELINE, roles: [[{ atMs: 0, role: 'leader', term: 1 }]] },
     steps: [stepOf(`say "${'A long caption. '.repeat(30)}"`, 'A long caption.'), stepOf('put نام 123', 'OK')],
+  }),
+  // The repair of a fault replies after the matrix has changed.
+  healed: reportPage(description, {
+    ...result,
+    faults: [
+      { kind: 'drop', line: 'edit * * 0.3', fromMs: 100, toMs: 720 },
+      { kind: 'drop', line: 'filter * * PreVote', fromMs: 100, toMs: 900 },
+      { kind: 'pause', line: 'pause 1', fromMs: 100, toMs: 900 },
+    ],
+    timeline: {
+      ...EMPTY_TIMELINE,
+      roles: [],
+      matrices: [matrixAt(0, 0), matrixAt(150, 0.3), matrixAt(700, 0)],
+    },
+  }),
+  source: scriptPage({
+    ...scripts[0],
+    text: `put a ${'x'.repeat(150)}\nput "# نام" 123 # the text "a" says that سفارش شما was stored`,
   }),
   matrices: reportPage(description, { ...result, timeline: { ...EMPTY_TIMELINE, matrices: MATRICES } }),
   test: reportPage(description, result),
@@ -231,6 +253,24 @@ if (!hasBrowser()) {
       assert.is(await thumb.getAttribute('aria-current'), 'true');
     }
     assert.is(new Set(await page.locator('.thumb').allTextContents()).size, MATRICES.length);
+    await page.close();
+  });
+
+  test('the moment of a healed matrix names only the faults that the matrix does not show', async () => {
+    const page = await open('healed');
+    await page.locator('.thumb').nth(1).click();
+    assert.is(await page.textContent('#moment-text'), 'edit * * 0.3 · filter * * PreVote · pause 1');
+    await page.locator('.thumb').nth(2).click();
+    assert.is(await page.textContent('#moment-text'), 'filter * * PreVote · pause 1');
+    await page.close();
+  });
+
+  test('the script wraps a long value, and a comment keeps the order of a Persian phrase', async () => {
+    const page = await open('source', 'light', 800);
+    const source = `document.querySelector('#script pre')`;
+    assert.is(await page.evaluate(`${source}.scrollWidth - ${source}.clientWidth`), 0);
+    const words = ['نام', '123', 'says', 'شما', 'سفارش', 'stored'];
+    assert.equal(await page.evaluate(leftToRight('#script pre', words)), words);
     await page.close();
   });
 
