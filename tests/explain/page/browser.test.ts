@@ -214,6 +214,22 @@ if (!hasBrowser()) {
     await page.close();
   });
 
+  test('↑ and ↓ move the slider like → and ←', async () => {
+    const page = await open('figure-8');
+    const placesAfter = async (on: string, back: string): Promise<readonly string[]> => {
+      const places: string[] = [];
+      for (const key of ['Home', on, on, on, back]) {
+        await page.press('#slider', key);
+        places.push(await page.evaluate<string>('location.hash'));
+      }
+      return places;
+    };
+    const places = await placesAfter('ArrowUp', 'ArrowDown');
+    assert.is(new Set(places).size, 4);
+    assert.equal(places, await placesAfter('ArrowRight', 'ArrowLeft'));
+    await page.close();
+  });
+
   test('it plays to the end by itself and stops there; a touch of the time line goes elsewhere', async () => {
     const page = await open('figure-8', 390);
     await page.selectOption('#speed', '16');

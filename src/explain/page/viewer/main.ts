@@ -179,6 +179,8 @@ const KEYS: Readonly<Record<string, (event: KeyboardEvent) => void>> = {
   '-': () => changeSpeed(-1),
 };
 
+const SLIDER_KEYS: Readonly<Record<string, string>> = { ArrowUp: 'ArrowRight', ArrowDown: 'ArrowLeft' };
+
 function changeSpeed(by: 1 | -1): void {
   speed.selectedIndex = Math.max(0, Math.min(speed.options.length - 1, speed.selectedIndex + by));
   player.speed = Number(speed.value);
@@ -192,7 +194,9 @@ addEventListener('keydown', event => {
   if (target instanceof HTMLSelectElement && !key.startsWith('Page')) return;
   if ((key === ' ' || key === 'Enter') && target instanceof Element && target.matches('button, a, summary'))
     return;
-  const act = KEYS[key];
+  // The slider would move by a fixed time, and return to the same moment if there is none in between.
+  const isSlider = target instanceof HTMLInputElement && target.type === 'range';
+  const act = KEYS[(isSlider && SLIDER_KEYS[key]) || key];
   if (act === undefined) return;
   event.preventDefault();
   act(event);
