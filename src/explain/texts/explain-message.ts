@@ -15,7 +15,7 @@ import { isForeign } from '../view/status-facts.ts';
 import { deposes, isAnswered, replyTo, requestOf } from './exchange.ts';
 import { programAnswers, programMessage } from './explain-program.ts';
 import type { Explanation } from './explanation.ts';
-import { isMoreUpToDate, type LogEnd, votingOf } from './voting.ts';
+import { checksQuorum, isMoreUpToDate, type LogEnd, votingOf } from './voting.ts';
 
 /** Whether only the kind and the term of the message are known. For example, messages between etcd members have a format of their own. */
 const isUnread = ({ fields }: SeenMessage): boolean => Object.keys(fields).length === 0;
@@ -48,15 +48,13 @@ function appendReply(message: SeenMessage, request: SeenMessage | undefined): st
   return `n${from} confirms to the leader n${to} that its log agrees up to entry ${index} and is on disk. When a majority has an entry of the leader's term, this entry and all earlier ones are committed.`;
 }
 
-function votePurpose(message: SeenMessage): string {
+function votePurpose(message: SeenMessage, status: ClusterStatus): string {
   const { from, to, kind, fields } = message;
   const term = numberOf(message, 'term');
   const end = `its log ends at entry ${numberOf(message, 'lastLogIndex')} of term ${numberOf(message, 'lastLogTerm')}`;
   const rule = `n${to} agrees only if its own log is not more up to date. The log whose last entry has the newer term is more up to date; with equal terms, the longer log.`;
-  const forced =
-    fields.forced === true
-      ? ' The leader has requested this election.'
-      : ' A node that receives heartbeats does not reply.';
+  const ignored = checksQuorum(status) ? ' A node that receives heartbeats does not reply.' : '';
+  const forced = fields.forced === true ? ' The leader has requested this election.' : ignored;
   return kind === 'PreVote'
     ? `n${from} asks whether n${to} would vote for it in term ${term}: ${end}. The question does not change any state, so a node that cannot win does not disturb the others. ${rule}${forced}`
     : `n${from} asks n${to} for its vote in term ${term}: ${end}. Each node votes for one candidate per term. ${rule}${forced}`;
@@ -159,13 +157,15 @@ function purpose(message: SeenMessage, all: readonly SeenMessage[], status: Clus
       return appendReply(message, requestOf(message, all));
     case 'RequestVote':
     case 'PreVote':
-      return votePurpose(message);
+      return votePurpose(message, status);
     case 'RequestVoteReply':
     case 'PreVoteReply':
       return voteReply(message, all, status);
     case 'Heartbeat':
       return `n${from} reports that it still leads in term ${numberOf(message, 'term')}, and that the log is committed up to entry ${numberOf(message, 'commit')}, as far as n${to} is known to have it. The heartbeat restarts the election timer of n${to}. In the paper, a heartbeat is an AppendEntries without entries.`;
     case 'HeartbeatReply':
+      if (!checksQuorum(status))
+        return `n${from} still follows n${to}. A leader needs such replies from a majority before it answers a read.`;
       return `n${from} still follows n${to}. A leader that gets no such replies from a majority for an election timeout steps down. It also needs them before it answers a read, unless reads use a lease.`;
     case 'InstallSnapshot':
       return `n${to} needs entries that n${from} no longer has. It receives a snapshot of the state at entry ${numberOf(message, 'snapshotIndex')} instead.`;
@@ -263,7 +263,9 @@ function silence(message: SeenMessage, all: readonly SeenMessage[], status: Clus
   const asksForVote = kind === 'PreVote' || kind === 'RequestVote';
   if (!asksForVote) return 'There is no reply yet.';
   const derived =
-    leader === null || fields.forced === true ? undefined : ({ why: 'hears-leader', leader } as const);
+    leader === null || fields.forced === true || !checksQuorum(status)
+      ? undefined
+      : ({ why: 'hears-leader', leader } as const);
   const reason = reportedReason(message, all, status) ?? derived;
   return reason === undefined || !isSilentRefusal(reason)
     ? 'There is no reply yet.'

@@ -15,6 +15,8 @@ import { effectOfLosing } from './quorum-effect.ts';
 import {
   type Candidacy,
   candidacyOf,
+  checksQuorum,
+  type ExplainedStatus,
   hasPreVote,
   isRecorded,
   keepsOffice,
@@ -59,7 +61,7 @@ function electability(node: NodeStatus, raft: RaftStatus, status: ClusterStatus)
   }
   const leader = leaderOf(status);
   const lease =
-    leader === undefined || !hasPreVote(status)
+    leader === undefined || isForeign(status) || !checksQuorum(status)
       ? ''
       : ` But as long as they receive heartbeats of the leader n${leader.node}, they ignore candidates.`;
   return `It could win an election: ${end}, and ${nodeNames(granted)} would vote for it, because none of their logs is more up to date. ${quorum} votes are needed.${lease}`;
@@ -80,9 +82,12 @@ function reachability(node: NodeStatus, status: ClusterStatus): string {
 /** Explains the situation of a node that considers itself the leader although no majority follows it. */
 function deposition({ term }: RaftStatus, status: ClusterStatus): string {
   const leader = leaderOf(status);
+  const [within, orAlone] = checksQuorum(status)
+    ? ['within an election timeout', ', or gets no replies from a majority for an election timeout']
+    : ['when it learns of a newer term', ''];
   return leader?.raft == null
-    ? `According to their last reports, no majority follows it. Either it was elected just now, or it has lost its majority and steps down within an election timeout.`
-    : `But n${leader.node} was elected in term ${leader.raft.term}: writes of term ${term} can no longer be committed. This node steps down when it learns of the newer term, or gets no replies from a majority for an election timeout.`;
+    ? `According to their last reports, no majority follows it. Either it was elected just now, or it has lost its majority and steps down ${within}.`
+    : `But n${leader.node} was elected in term ${leader.raft.term}: writes of term ${term} can no longer be committed. This node steps down when it learns of the newer term${orAlone}.`;
 }
 
 /** Lists the nodes that consider this node the leader of its term, according to their own reports. */
@@ -95,7 +100,7 @@ function followersText({ node }: NodeStatus, { term }: RaftStatus, { nodes }: Cl
   return `${only === undefined ? 'No node' : nodeNames(followers.map(other => other.node))} follow${followers.length > 1 ? '' : 's'} it.`;
 }
 
-function roleText(node: NodeStatus, raft: RaftStatus, status: ClusterStatus): string {
+function roleText(node: NodeStatus, raft: RaftStatus, status: ExplainedStatus): string {
   const timer =
     raft.electionTimeoutMs === 0 ? 'its election timer' : `its timer of ${raft.electionTimeoutMs} ms`;
   const stands = hasPreVote(status)
@@ -107,15 +112,19 @@ function roleText(node: NodeStatus, raft: RaftStatus, status: ClusterStatus): st
       if (others.length === 0 && !isRecorded(status))
         return `It leads in term ${raft.term}. There is no other node that needs its log.`;
       const heartbeats =
-        isRecorded(status) || !hasPreVote(status) ? '' : `, and a heartbeat every ${status.heartbeatMs} ms`;
+        isRecorded(status) || isForeign(status) ? '' : `, and a heartbeat every ${status.heartbeatMs} ms`;
       const text = `It leads in term ${raft.term}: it handles all writes and sends its log to the others${heartbeats}. ${followersText(node, raft, status)}`;
       return status.leader === node.node ? text : `${text} ${deposition(raft, status)}`;
     }
-    case 'follower':
+    case 'follower': {
       if (raft.lacksVote === true) return 'It gets a vote when it has caught up with a leader.';
-      return raft.leader === null
-        ? `It knows no leader in term ${raft.term}. When ${timer} runs out, ${stands}.`
-        : `It follows n${raft.leader} in term ${raft.term}. When ${timer} runs out without a heartbeat, ${stands}.`;
+      const [follows, silent] =
+        raft.leader === null ? ['knows no leader', ''] : [`follows n${raft.leader}`, ' without a heartbeat'];
+      const when = status.turnedOff?.includes('timers')
+        ? 'Timers are off. When you choose “Time out”'
+        : `When ${timer} runs out${silent}`;
+      return `It ${follows} in term ${raft.term}. ${when}, ${stands}.`;
+    }
     case 'pre-candidate':
       return `Its timer ran out. Before it begins a new term, it asks the others whether they would vote for it (pre-vote); ${votesText(node, raft, status)}.`;
     case 'candidate':
@@ -129,9 +138,18 @@ function votesText({ node }: NodeStatus, raft: RaftStatus, status: ClusterStatus
   return `it has the votes of ${nodeNames(votes)}, ${votes.length} of ${votingOf(status).quorum} needed`;
 }
 
+/** What the user does to restart or to resume a node, such as `Press r`. */
+interface NodeControls {
+  readonly restart: string;
+  readonly resume: string;
+}
+
+const KEYS: NodeControls = { restart: 'Press r', resume: 'Press p' };
+
 function stateText(
   { node, sinceMs, state, host, port, lastError, lastErrorCode }: NodeStatus,
   nowMs: number,
+  { restart, resume }: NodeControls,
 ): string {
   const since = duration(nowMs - sinceMs);
   switch (state) {
@@ -140,13 +158,13 @@ function stateText(
     case 'starting':
       return `n${node} is starting and reads its log from disk.`;
     case 'paused':
-      return `n${node} has been paused for ${since}: its thread is stopped, and its memory is kept. Press p to resume it.`;
+      return `n${node} has been paused for ${since}: its thread is stopped, and its memory is kept. ${resume} to resume it.`;
     case 'down':
-      return `n${node} has been down for ${since}. Its synced data is on disk. Press r to restart it.`;
+      return `n${node} has been down for ${since}. Its synced data is on disk. ${restart} to restart it.`;
     case 'faulty':
       if (needsRebuild(lastErrorCode))
         return `n${node} cannot trust its disk: ${lastError}. It may have forgotten a vote or an entry, so it joins again as a new member when a majority works without it.`;
-      return `n${node} is out of service: ${lastError ?? 'it keeps crashing'}. It stays down until you press r.`;
+      return `n${node} is out of service: ${lastError ?? 'it keeps crashing'}. It stays down. ${restart} to restart it.`;
     case 'removed':
       return `n${node} is not a member of the cluster.`;
   }
@@ -207,9 +225,11 @@ function clockLines({ clockOffsetMs: offsetMs, clockRate: rate }: NodeStatus): r
   return offsetMs === 0 ? [] : [`Its clock is shifted by ${offsetMs} ms.`];
 }
 
-export function explainNode(node: NodeStatus, status: ClusterStatus): Explanation {
+export function explainNode(node: NodeStatus, status: ClusterStatus, controls = KEYS): Explanation {
   const { raft, state } = node;
-  const lines = [isForeign(status) ? programState(node, status.atMs) : stateText(node, status.atMs)];
+  const lines = [
+    isForeign(status) ? programState(node, status.atMs) : stateText(node, status.atMs, controls),
+  ];
   const isRunning = state === 'up';
   if (raft !== null && state !== 'removed') {
     const knowsLinks = !isRecorded(status);

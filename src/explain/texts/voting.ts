@@ -43,14 +43,24 @@ function newestVoting(status: ClusterStatus): Voting {
   return { voters: members, quorum: Math.floor(members.length / 2) + 1, joint: false };
 }
 
+/** The lab adds the mechanisms of elections that its nodes do not use. */
+export interface ExplainedStatus extends ClusterStatus {
+  readonly turnedOff?: readonly ('timers' | 'pre-vote' | 'check-quorum')[];
+}
+
 /** Whether the status comes from a recording, which contains no link counters and no timers. */
 export const isRecorded = ({ heartbeatMs }: ClusterStatus): boolean => heartbeatMs === 0;
 
 /**
- * Whether nodes ask for votes before they start an election (pre-vote), and ignore candidates while they receive
- * heartbeats of a leader. For external programs, only the rules of the Raft paper can be assumed.
+ * Whether nodes ask for votes before they start an election (pre-vote).
+ * For external programs, only the rules of the Raft paper can be assumed.
  */
-export const hasPreVote = ({ program }: ClusterStatus): boolean => program === undefined;
+export const hasPreVote = ({ program, turnedOff = [] }: ExplainedStatus): boolean =>
+  program === undefined && !turnedOff.includes('pre-vote');
+
+/** Whether a leader steps down when it gets no replies from a majority, and nodes ignore candidates while they receive heartbeats. */
+export const checksQuorum = ({ turnedOff = [] }: ExplainedStatus): boolean =>
+  !turnedOff.includes('check-quorum');
 
 /** Whether the node reports its log. An etcd member reports only its commit index. */
 export const reportsLog = ({ firstIndex, lastIndex, tailTerms }: RaftStatus): boolean =>

@@ -138,7 +138,7 @@ inLongForm(test)(
     // The seed decides whether one client or two got the same count.
     const [, one, other = one, count] = /^Clients? (\w)(?: and (\w) both)? got (\d+)/.exec(sentence) ?? [];
     const drawn = await page.locator('#ring .client.blamed').allTextContents();
-    const misled = [one, other].map(client => `client ${client}INCR count${count}`);
+    const misled = [one, other].map(client => `client ${client}INCR _count${count}`);
     assert.ok(drawn.length > 0 && drawn.every(text => misled.includes(text)), `${sentence} ${drawn.join()}`);
     const cells = await page.locator('#logs .guilty bdi').allTextContents();
     assert.equal([...new Set(cells)], ['count+1']);

@@ -168,7 +168,7 @@ test('after Kill, a command goes to a living node unless it names one, and the k
   const { page, leader } = await paused();
   await page.click(`[data-node="${leader}"]`);
   await press(page, '#inspector button:text-is("Kill")');
-  await shows(page, 'inspector', /Press r to restart/);
+  await shows(page, 'inspector', /Choose “Start” to restart/);
   assert.is(await page.evaluate('document.activeElement.textContent'), 'Start');
   await type(page, 'GET price');
   await pass(page, 3_000);
@@ -179,7 +179,7 @@ test('after Kill, a command goes to a living node unless it names one, and the k
   await page.keyboard.press('r');
   await pass(page, 300);
   await page.keyboard.press('p');
-  await shows(page, 'inspector', /Press p to resume/);
+  await shows(page, 'inspector', /Choose “Go on” to resume/);
   await page.keyboard.press('p');
   await shows(page, 'inspector', /· follower/);
   await type(page, 'kill all', 'GET price');
@@ -221,16 +221,22 @@ test('commands that need a hash or random bytes work in a browser', async () => 
   await page.close();
 });
 
-test('a long key and its value do not reach the text of the next node', async () => {
+test('a key and its value are whole where they fit, and long ones do not reach the text of the next node', async () => {
   const { page } = await paused();
+  const boxesOf = async (hasText: RegExp) =>
+    Promise.all((await page.locator('#ring .below', { hasText }).all()).map(text => text.boundingBox()));
+  await type(page, 'SET city Lisbon');
+  await pass(page, 500);
+  const values = await boxesOf(/^Lisbon$/);
+  const isKeyFirst = (await boxesOf(/^city =$/)).map((key, node) => Number(key?.y) < Number(values[node]?.y));
+  assert.equal(isKeyFirst, Array<boolean>(5).fill(true));
   await type(page, 'SET shopping-basket twelve-apples');
   await pass(page, 500);
-  const boxes = await Promise.all(
-    (await page.locator('#ring text', { hasText: ' = tw' }).all()).map(text => text.boundingBox()),
-  );
-  assert.is(boxes.length, 5);
-  for (const one of boxes)
-    for (const other of boxes)
+  const boxes = await boxesOf(/^(?:shop|twelve)/);
+  assert.is(boxes.length, 10);
+  // Each node has two lines.
+  for (const [at, one] of boxes.entries())
+    for (const other of boxes.toSpliced(at - (at % 2), 2))
       if (one && other && one.x < other.x && Math.abs(one.y - other.y) < one.height)
         assert.ok(one.x + one.width < other.x);
   await page.close();
@@ -462,23 +468,84 @@ test('on a phone, an exercise with a selected node shows all logs and all button
       return width > 0 && (x + width > innerWidth || !button.contains(document.elementFromPoint(x + width / 2, y + height / 2)));
     }).map(button => button.textContent || button.id)`;
     assert.equal(await page.evaluate(hidden), [], `${width} pixels`);
+    for (const button of await page.locator('header button').all())
+      assert.ok(Number((await button.boundingBox())?.height) >= 44, 'a finger needs 44 pixels');
   }
   await page.close();
 });
 
-test('the script of Share revives the node that was killed, and leaves a refused line out', async () => {
+test('the script of Share revives the node that was killed, leaves refused lines out, and keeps accents', async () => {
   const { page, leader } = await paused();
-  await type(page, 'SET price 5', 'kil 3');
-  await pass(page, 100);
-  await page.click('text=Kill the leader');
+  for (const line of ['SET name José', 'GET name', 'kil 3']) {
+    await type(page, line);
+    await pass(page, 200);
+  }
+  await type(page, 'kill leader', 'kill leader');
+  await shows(page, 'reply', /there is no leader/);
   await shows(page, 'state', /4 of 5 up/);
   await page.click('text=Heal everything');
   await shows(page, 'state', /5 of 5 up/);
   await page.click('#share');
   const script = await page.locator('dialog.share textarea').nth(2).inputValue();
   const [killed, revived] = [/\bkill (\S+)/, /\brevive (\S+)/].map(command => command.exec(script)?.[1]);
-  assert.ok(killed !== undefined && killed !== 'leader' && killed === revived, `n${leader}: ${script}`);
-  assert.not.match(script, 'kil 3');
+  const chosen = killed === 'leader' ? /^transfer (\d)$/m.exec(script)?.[1] : killed;
+  assert.equal([chosen, revived], [leader, leader], script);
+  assert.is(script.match(/\bkil/g)?.length, 1, script);
+  assert.match(script, /^expect reply is José$/m);
+  await page.close();
+});
+
+test('a write at a deposed leader gets its fate, and the node answers the next call', async () => {
+  const page = await browser.page('#rule=read-without-quorum&lab=150');
+  for (const line of [
+    'isolate 0',
+    'n0> SET price 9',
+    'timeout 1',
+    'n1> SET price 10',
+    'heal',
+    'n0> GET price',
+  ]) {
+    await atRest(page);
+    await type(page, line);
+    await pass(page, 300);
+  }
+  assert.match(await textOf(page, 'story'), /SET price 9 → .*new leader does not have this write/);
+  assert.is(await textOf(page, 'reply'), 'n0> GET price → "10"');
+  await page.close();
+});
+
+test('a run without timers says so, and a run of the essay describes no pre-vote', async () => {
+  const page = await browser.page('#rule=read-without-quorum&lab=150');
+  await atRest(page);
+  assert.match(await page.innerText('#lesson'), 'Timers are off');
+  await page.click('text=Kill the leader');
+  await shows(page, 'state', /no leader, timers off/);
+  await page.click('#ring [data-node="1"]');
+  await shows(page, 'inspector', /Timers are off\. When you choose “Time out”, it becomes a candidate/);
+  assert.not.match(await textOf(page, 'inspector'), /timer of|ignore candidates|127\.0/);
+  await page.evaluate(`location.hash = 'chapter=election&lab=1'`);
+  await shows(page, 'state', /^(?!.*timers).*3 of 3/);
+  assert.not.match(await page.innerText('#lesson'), 'Timers are off');
+  await page.click('#ring [data-node="1"]');
+  await shows(page, 'inspector', /timer of \d{3} ms runs out[^.]*, it becomes a candidate/);
+  await page.close();
+});
+
+test('the built-in clients leave x and y alone, and the checker names the real reason for a skipped key', async () => {
+  const { page } = await paused();
+  await type(page, 'SET x hello', 'SET y world', 'SET city 東京', 'SET n 1234567890123456');
+  await pass(page, 5_000);
+  await type(page, 'MGET x y');
+  await pass(page, 300);
+  const story = await textOf(page, 'story');
+  assert.match(story, /MGET x y → 1\) "hello"\s+2\) "world"/);
+  assert.match(story, /judges city: [^.]*\. [^.]*ASCII/);
+  assert.match(story, /judges n: [^.]*\. [^.]*14 digits/);
+  await playScript(page, 'upload links.txt');
+  await page.waitForSelector('dialog.scenes', { state: 'hidden' });
+  await page.press('#speed', 'End');
+  await shows(page, 'stop', /undecided.*The lab cannot run this line/s);
+  assert.not.match(await textOf(page, 'stop'), '--simulated');
   await page.close();
 });
 

@@ -69,7 +69,7 @@ test('two increments with the same result have different entries, and both are g
   assert.is(blamed.length, 2);
   assert.is(view.guilty.length, 2);
   assert.not.equal(view.guilty[0], view.guilty[1]);
-  for (const commands of guiltyCommands(view)) assert.match(commands, 'incr,count');
+  for (const commands of guiltyCommands(view)) assert.match(commands, 'incr,_count');
 });
 
 test('both entries of a request that was executed twice are guilty', async () => {

@@ -45,9 +45,9 @@ test('a fault that the lab has refused leaves the script', async () => {
 });
 
 test('the script does not judge a key of the simulated clients', async () => {
-  const made = await shared({ acts: actsOf('SET x hello', 'GET x') });
+  const made = await shared({ acts: actsOf('SET _x hello', 'GET _x') });
   assert.ok('script' in made);
-  assert.match(made.script, /^# Another client has written these keys.*: x$/m);
+  assert.match(made.script, /^# Another client has written these keys.*: _x$/m);
   assert.not.match(made.script, /expect (?:reply|value)/);
 });
 

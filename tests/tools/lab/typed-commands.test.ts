@@ -19,8 +19,8 @@ const every = (gapMs: number, lines: readonly string[], fromMs = 1_500): readonl
 
 test('a typed SET on a key of the background load is part of the history, also after the load has left the key', async () => {
   const acts = [
-    ...every(700, ['SET x 1', 'SET x mine', 'n2> INCR y', 'SET x2 early']),
-    ...every(300, ['GET x', 'GET x2'], 9_000),
+    ...every(700, ['SET _x 1', 'SET _x mine', 'n2> INCR _y', 'SET _x2 early']),
+    ...every(300, ['GET _x', 'GET _x2'], 9_000),
   ];
   const session = await play({ acts }, 10_000);
   assert.equal([session.verdict.violation, session.verdict.unjudged], [null, []]);
@@ -34,7 +34,7 @@ test('a typed read that returns a stale value is blamed, although the background
   const acts = [
     ...every(200, ['SET price 5', `clock ${old} 0 0.01`, `isolate ${old}`]),
     // The clients of the load must not meet the old leader, because they would be misled first.
-    { atMs: 1_901, line: 'redis DEL x y list count' },
+    { atMs: 1_901, line: 'redis DEL _x _y _list _count' },
     ...every(400, ['SET price 9', `n${old}> GET price`], 4_500),
   ];
   const session = await play({ rule: 'read-without-quorum', acts }, 5_200);
@@ -89,18 +89,18 @@ for (const story of ['opening', 'replication', 'election', 'commit']) {
 }
 
 const EXCLUDED: readonly (readonly [lines: readonly string[], unjudged: readonly string[] | 'all'])[] = [
-  [['APPEND x 0'], ['x']],
-  [['put x 6'], ['x']],
-  [['via 1 incr y'], ['y']],
-  [['SET x 1 PX 300'], ['x']],
-  [['RENAME x y'], ['x', 'y']],
-  [['n0> MULTI', 'n0> SET x 1', 'n0> GET y', 'n0> EXEC'], ['x']],
-  [['n0> SELECT 1', 'n0> GET x', 'n1> SET x 1'], []],
-  [['n0> SELECT 1', 'n0> QUIT', 'n0> SET x 1', 'n0> GET x'], []],
-  [['clients lose reply of next get', 'GET x', 'SET y 1'], ['y']],
-  [['PING', 'INFO', 'KEYS *', 'get x', 'status', 'SET'], []],
+  [['APPEND _x 0'], ['_x']],
+  [['put _x 6'], ['_x']],
+  [['via 1 incr _y'], ['_y']],
+  [['SET _x 1 PX 300'], ['_x']],
+  [['RENAME _x _y'], ['_x', '_y']],
+  [['n0> MULTI', 'n0> SET _x 1', 'n0> GET _y', 'n0> EXEC'], ['_x']],
+  [['n0> SELECT 1', 'n0> GET _x', 'n1> SET _x 1'], []],
+  [['n0> SELECT 1', 'n0> QUIT', 'n0> SET _x 1', 'n0> GET _x'], []],
+  [['clients lose reply of next get', 'GET _x', 'SET _y 1'], ['_y']],
+  [['PING', 'INFO', 'KEYS *', 'get _x', 'status', 'SET'], []],
   [['FLUSHALL'], 'all'],
-  [[`EVAL "redis.call('SET', 'x', 0)" 0`], 'all'],
+  [[`EVAL "redis.call('SET', '_x', 0)" 0`], 'all'],
 ];
 
 for (const [lines, unjudged] of EXCLUDED) {
@@ -128,10 +128,10 @@ test('no command of the gateway makes the verdict red', async () => {
     const lines = [
       `n0> ${name}`,
       `n1> ${name} 3`,
-      `n2> ${name} x 1`,
-      'n0> SET x 1',
-      'n1> GET x',
-      'n2> GET x',
+      `n2> ${name} _x 1`,
+      'n0> SET _x 1',
+      'n1> GET _x',
+      'n2> GET _x',
     ];
     const session = await play({ nodes: 3, acts: every(10, lines, 700) }, 1_000);
     assert.is(session.blame?.sentence ?? session.violation?.message ?? null, null, name);
@@ -139,7 +139,7 @@ test('no command of the gateway makes the verdict red', async () => {
 });
 
 const node = fc.nat(2);
-const key = fc.constantFrom('x', 'x', 'y', 'x2', 'r0', 'c0', 'a0', 'price');
+const key = fc.constantFrom('_x', '_x', '_y', '_x2', 'r0', 'c0', 'a0', 'price');
 const value = fc.constantFrom(
   '1',
   '2',

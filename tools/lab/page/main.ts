@@ -61,7 +61,7 @@ function onAnswer(answer: StageReply): void {
     control.ask({ kind: 'scenes' });
   }
   if (answer.kind === 'frame') {
-    opener.lesson.showCaption(answer.frame.caption);
+    opener.lesson.showFrame(answer.frame);
     exerciseCard.show(answer.experiment, answer.frame);
     if (answer.isNew) faultButtons.showSize(answer.frame.view.places);
   } else if (answer.kind === 'completed') commands.offer(answer.line, answer.completion);

@@ -137,9 +137,10 @@ export class Screen {
   }
 }
 
-function showState({ leader, nodes, quorum }: LiveView): void {
+function showState({ leader, nodes, quorum, hasTimers }: LiveView): void {
   const up = nodes.filter(({ role }) => role !== 'down' && role !== 'faulty').length;
-  const who = leader === null ? 'no leader' : `★ n${leader.node} leads in term ${leader.term}`;
+  const none = hasTimers ? 'no leader' : 'no leader, timers off';
+  const who = leader === null ? none : `★ n${leader.node} leads in term ${leader.term}`;
   const count = ` · ${up} of ${nodes.length} up${up < quorum ? ` · ${quorum} are needed` : ''}`;
   if (byId('state').textContent !== who + count) byId('state').replaceChildren(who, html('span', {}, count));
 }

@@ -10,10 +10,13 @@ import type { CallListener } from '../../../src/sim/planned-load.ts';
 import { exponential, pick, type Random, randomFor } from '../../../src/sim/random.ts';
 import { nanosecondsOf } from './logs/call-log.ts';
 
-/** If a rule is turned off, more clients and more kinds of write make it more likely that one of them observes the damage. */
+/**
+ * If a rule is turned off, more clients and more kinds of write make it more likely that one of them observes the damage.
+ * Each key begins with `_`, because a write to a key that the user has chosen would look like the loss of the user's write.
+ */
 const LOADS = {
-  registers: { clients: 4, callsPerSecond: 6, keys: ['x', 'y'] },
-  mixed: { clients: 8, callsPerSecond: 30, keys: ['x', 'y', 'list', 'count'] },
+  registers: { clients: 4, callsPerSecond: 6, keys: ['_x', '_y'] },
+  mixed: { clients: 8, callsPerSecond: 30, keys: ['_x', '_y', '_list', '_count'] },
 };
 
 /** A run without end would have an endless history for each key, so the clients take new keys after this time. */
@@ -73,9 +76,9 @@ export class BackgroundLoad {
     const name = pick(random, LOADS[this.#kind].keys);
     const key = this.#keyOf(name);
     if (random.chance(0.5)) return { op: 'get', key, perform: at => ask(at, ['GET', key], stringOrNull) };
-    if (name === 'count') return { op: 'incr', key, perform: at => ask(at, ['INCR', key], Number) };
+    if (name === '_count') return { op: 'incr', key, perform: at => ask(at, ['INCR', key], Number) };
     const value = this.#kind === 'registers' ? String(++this.#writes) : `v${++this.#writes};`;
-    if (name === 'list')
+    if (name === '_list')
       return { op: 'append', key, value, perform: at => ask(at, ['APPEND', key, value], Number) };
     return { op: 'put', key, value, perform: at => ask(at, ['SET', key, value], () => null) };
   }

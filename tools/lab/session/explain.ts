@@ -8,8 +8,11 @@ import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
 import type { SeenMessage } from '../../../src/cluster/router/message-tap.ts';
 import { explainMessage } from '../../../src/explain/texts/explain-message.ts';
 import { explainNode } from '../../../src/explain/texts/explain-node.ts';
+import type { ExplainedStatus } from '../../../src/explain/texts/voting.ts';
+import { PAPER_CONFIG } from '../../../src/sim/paper-raft.ts';
 import type { LoggedFlight } from './logs/flight-log.ts';
 import type { LabSession } from './session.ts';
+import { hasTimers, storyOf } from './story/find-story.ts';
 
 export interface Explained {
   readonly title: string;
@@ -18,8 +21,21 @@ export interface Explained {
 
 const GONE: Explained = { title: 'A message', lines: ['It was too long ago to be told.'] };
 
+/** A phone has no keys, so a text names the buttons of the node's card. */
+const BUTTONS = { restart: 'Choose “Start”', resume: 'Choose “Go on”' };
+
+function statusOf({ control, experiment, machine }: LabSession): ExplainedStatus {
+  const switches = storyOf(experiment) === null ? machine.runtime.spec.config.switches : PAPER_CONFIG;
+  const turnedOff = [
+    ...(hasTimers(experiment) ? [] : (['timers'] as const)),
+    ...(switches?.preVote === false ? (['pre-vote'] as const) : []),
+    ...(switches?.checkQuorum === false ? (['check-quorum'] as const) : []),
+  ];
+  return { ...control.status(), turnedOff };
+}
+
 export function explainFlight(session: LabSession, id: number): Explained {
-  const { flights, control, nowMs, startedAtMs } = session;
+  const { flights, nowMs, startedAtMs } = session;
   const found = flights.kept.find(flight => flight.id === id);
   if (found === undefined) return GONE;
   const between = flights.kept.filter(
@@ -30,7 +46,7 @@ export function explainFlight(session: LabSession, id: number): Explained {
   const { title, lines } = explainMessage(
     seenAt(found, nowMs),
     { link, messages, epochMs: startedAtMs, problem: '' },
-    control.status(),
+    statusOf(session),
   );
   return { title: title.replace(/, [\d:.]+$/, ''), lines };
 }
@@ -44,12 +60,12 @@ function seenAt(
 }
 
 export function explainOne(session: LabSession, node: number): Explained {
-  const status = session.control.status();
+  const status = statusOf(session);
   const found = status.nodes[node];
   if (found === undefined) throw new InvalidValue(`there is no node ${node}`);
-  const { title, lines } = explainNode(found, status);
+  const { title, lines } = explainNode(found, status, BUTTONS);
   return { title, lines: lines.map(line => line.replace(PLACE, '')) };
 }
 
 /** Simulated nodes have no address, so this part is removed. */
-const PLACE = / at simulated:0\b/;
+const PLACE = / at [\d.]+:\d+/;

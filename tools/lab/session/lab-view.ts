@@ -30,7 +30,7 @@ import type { SessionViolation } from './plan-runner.ts';
 import type { SceneCard } from './scene-play.ts';
 import type { ScriptEnd } from './script-play.ts';
 import type { LabSession, Remark } from './session.ts';
-import { storyOf } from './story/find-story.ts';
+import { hasTimers, storyOf } from './story/find-story.ts';
 import type { ExerciseState } from './story/referee.ts';
 import type { Blame } from './verdict/blame.ts';
 import type { KeySet } from './verdict/command-effect.ts';
@@ -64,6 +64,8 @@ export interface ShownCall extends ClientCall {
 export interface LiveView extends View {
   readonly nodes: readonly LiveNode[];
   readonly leader: LiveNode | null;
+  /** Whether election timers run out by themselves. */
+  readonly hasTimers: boolean;
   /** The key whose value is shown at each node: that of the user's last command, or else one of the background load. */
   readonly key: string | null;
   /** The latest Redis commands of the user or of a directed scene. */
@@ -176,11 +178,10 @@ export class Projector {
   constructor(session: LabSession) {
     this.#session = session;
     const { experiment } = session;
-    const story = storyOf(experiment);
     this.#isScene = experiment.scene !== null;
     this.#played = this.#isScene ? 'scene' : experiment.script === null ? null : 'script';
-    this.#isPaperRaft = story !== null;
-    this.#hasTimers = !isDirected(experiment) || story?.setting.hasTimers === true;
+    this.#isPaperRaft = storyOf(experiment) !== null;
+    this.#hasTimers = hasTimers(experiment);
   }
 
   frame(): LabView {
@@ -233,6 +234,7 @@ export class Projector {
       links: this.#links(nodes),
       quorum: Math.floor(voters / 2) + 1,
       leader,
+      hasTimers: this.#hasTimers,
       key: key === null ? null : utf8Of(key),
       calls: this.#session.calls.calls.slice(-MAX_CALLS).map(call => ({
         ...call,
@@ -441,6 +443,8 @@ export function replyLine({ line, result }: Pick<Remark & { kind: 'reply' }, 'li
 
 const OBSTACLES: Readonly<Record<Obstacle, string>> = {
   command: 'It follows plain SET, GET and INCR.',
+  text: 'It follows only keys and values in printable ASCII.',
+  number: 'It follows only numbers of at most 14 digits.',
   connection: 'A command such as READONLY, MULTI or SELECT has changed this connection.',
   'client-fault': 'After a fault of clients, a reply may belong to another command.',
   'other-writers': 'It does not see all writes of this scene, script or plan.',

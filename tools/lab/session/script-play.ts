@@ -27,6 +27,9 @@ export interface ScriptEnd extends Pick<ScriptOutcome, 'verdict' | 'elapsedMs'> 
   readonly lines: readonly string[];
 }
 
+const NEEDS_REAL_NODES =
+  'The lab cannot run this line. Save the script, and run it in a terminal: raftkv run SCRIPT';
+
 /** Resolves when the script has ended or failed. The caller must run events in the meantime. */
 export async function playScript(
   file: ScriptFile,
@@ -58,7 +61,7 @@ export async function playScript(
   };
   const lines = [
     ...(failure === null ? [] : failureLines(failure)),
-    ...(overruling === null ? [] : [overruling.why]),
+    ...(overruling === null ? [] : [overruling.verdict === 'UNDECIDED' ? NEEDS_REAL_NODES : overruling.why]),
     ...notes.map(noteText),
     ...ignoredConfigNotes(file),
   ];

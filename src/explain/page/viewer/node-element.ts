@@ -50,6 +50,10 @@ function outsideLine(
   return { y: (isAbove ? -middle : middle) + 8, font: Math.max(16, (line === 0 ? 21 : 20) * size) };
 }
 
+/** Sorts the lines beside a node by their distance from it, so that they read from top to bottom. */
+export const outwards = (lines: readonly string[], { isAbove }: LabelPlace): readonly string[] =>
+  isAbove ? lines.toReversed() : lines;
+
 /** Estimates the room of a line beside a node, because measuring it would make the browser lay out the page. */
 export function textBoxOf(text: string, line: number, place: Point, radius: number, label: LabelPlace): Box {
   const { y, font } = outsideLine(line, radius, label);
@@ -60,6 +64,7 @@ export function textBoxOf(text: string, line: number, place: Point, radius: numb
 export class NodeElement {
   readonly element: SVGGElement;
   readonly #node: number;
+  readonly #label: LabelPlace;
   readonly #isSmall: boolean;
   readonly #timer: SVGElement;
   readonly #lines: Readonly<Record<'glyph' | 'name' | 'term' | 'first' | 'second', SVGElement>>;
@@ -68,6 +73,7 @@ export class NodeElement {
 
   constructor(node: number, place: Point, radius: number, label: LabelPlace) {
     this.#node = node;
+    this.#label = label;
     this.#isSmall = radius < SMALLEST_WITH_TERM;
     const size = radius / FULL_RADIUS;
     const text = (name: string, y: number, font: number): SVGElement =>
@@ -108,7 +114,6 @@ export class NodeElement {
     glyph.textContent = this.#isSmall ? '' : GLYPHS[role];
     name.textContent = `${this.#isSmall ? GLYPHS[role] || 'n' : 'n'}${this.#node}`;
     termLine.textContent = this.#isSmall ? '' : `term ${term}`;
-    first.textContent = below[0] ?? '';
-    second.textContent = below[1] ?? '';
+    [first.textContent = '', second.textContent = ''] = outwards(below, this.#label);
   }
 }

@@ -10,7 +10,7 @@ export const GUIDE: readonly (readonly [string, string])[] = [
   ],
   [
     'Clients',
-    'Type a Redis command such as SET price 5. Your client appears beside its node, and each node shows its own copy of the key. Grey clients are the background load.',
+    'Type a Redis command such as SET price 5. Your client appears beside its node, and each node shows its own copy of the key. Grey clients are the background load. Their keys begin with _.',
   ],
   ['Ring', 'Remaining election timeout. It restarts with every heartbeat of the leader.'],
   [

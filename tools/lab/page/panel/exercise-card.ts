@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { byId, foreignText, html, orderedWords } from '../../../../src/explain/page/viewer/elements.ts';
 import { chapterNamed } from '../../essay/chapters.ts';
 import { EXERCISES, type Exercise, exerciseOf } from '../../exercises/exercises.ts';
@@ -13,6 +14,7 @@ import type { ExerciseState } from '../../session/story/referee.ts';
 import { say } from '../announcer.ts';
 import { rememberSolved } from '../solved-exercises.ts';
 import { setAddress } from '../visits.ts';
+import { TIMERS_OFF } from './lesson.ts';
 
 export interface ExerciseEvents {
   /** Opens the exercise with these moves, at this time. */
@@ -115,11 +117,7 @@ export class ExerciseCard {
         ' ',
         html('span', { class: 'soft' }, without === undefined ? 'All rules are on.' : `Rule off: ${without}`),
         ' ',
-        html(
-          'span',
-          { class: 'soft' },
-          'Timers are off: an election starts only when you choose “Time out” on a node.',
-        ),
+        html('span', { class: 'soft' }, TIMERS_OFF),
       ),
     ];
   }

@@ -64,14 +64,13 @@ export class Inspector {
       this.#button('GET price', '', `n${index}> GET price`),
       this.#button('Snapshot', '', `snapshot ${index}`),
     ];
+    const resume = this.#button('Go on', 'good', `resume ${index}`);
     const running: readonly HTMLElement[] = isDown
       ? []
       : this.isDirected
-        ? moves
+        ? [...(role === 'paused' ? [resume] : []), ...moves]
         : [
-            role === 'paused'
-              ? this.#button('Go on', 'good', `resume ${index}`)
-              : this.#button('Pause', '', `pause ${index}`),
+            role === 'paused' ? resume : this.#button('Pause', '', `pause ${index}`),
             ...(role === 'leader' ? [] : [this.#button('Make it lead', '', `try transfer ${index}`)]),
             disk
               ? this.#button('Repair the disk', 'good', `disk ${index} ok`)

@@ -8,6 +8,7 @@ import { chapterNamed } from '../../essay/chapters.ts';
 import { plainText } from '../../essay/prose.ts';
 import { chapterLink } from '../../experiment/named-link.ts';
 import { type Rule, ruleNamed } from '../../rules/rules.ts';
+import type { LabView } from '../../session/lab-view.ts';
 import type { OtherRule } from '../../session/stage.ts';
 
 const line = (head: string, text: string | undefined): readonly HTMLElement[] =>
@@ -19,10 +20,13 @@ function button(text: string, onClick: () => void): HTMLElement {
   return made;
 }
 
+export const TIMERS_OFF = 'Timers are off: an election starts only when you choose “Time out” on a node.';
+
 export class Lesson {
   /** The rules that have no explanation of their own in the page. */
   others: readonly OtherRule[] = [];
   readonly #caption = html('p', { class: 'caption' });
+  readonly #timers = html('p', { class: 'soft' }, TIMERS_OFF);
   readonly #underLoad: (rule: Rule) => void;
 
   /** @param underLoad opens the run in which the rule is off while many clients read and write */
@@ -67,6 +71,7 @@ export class Lesson {
           : `Rule off: ${rule?.without ?? chapter?.rule?.without ?? other?.breaks ?? name}`,
       ),
       this.#caption,
+      this.#timers,
       html('div', { class: 'buttons' }, ...buttons),
       ...line('The rule', rule?.rule ?? (chapter?.rule && plainText(chapter.rule.text))),
       ...line('Why it is there', rule?.why),
@@ -74,7 +79,8 @@ export class Lesson {
     );
   }
 
-  showCaption(caption: string | null): void {
+  showFrame({ caption, view }: LabView): void {
+    this.#timers.toggleAttribute('hidden', view.hasTimers);
     const text = caption ?? '';
     if (this.#caption.textContent !== text) this.#caption.textContent = text;
   }

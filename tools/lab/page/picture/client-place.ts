@@ -14,7 +14,7 @@ import {
   RING,
 } from '../../../../src/explain/page/viewer/geometry.ts';
 import type { Layout } from '../../../../src/explain/page/viewer/layout.ts';
-import { textBoxOf } from '../../../../src/explain/page/viewer/node-element.ts';
+import { outwards, textBoxOf } from '../../../../src/explain/page/viewer/node-element.ts';
 
 const STEP = 8;
 const MAX_STEPS = 20;
@@ -37,11 +37,10 @@ export class ClientPlaces {
   constructor(layout: Layout, texts: NodeTexts) {
     const { points, radius } = layout;
     this.#layout = layout;
-    this.#taken = texts.flatMap(([node, lines]) =>
-      lines.map((text, line) =>
-        textBoxOf(text, line, placeOf(node, points.length), radius, labelPlaceOf(node, points.length)),
-      ),
-    );
+    this.#taken = texts.flatMap(([node, lines]) => {
+      const [place, label] = [placeOf(node, points.length), labelPlaceOf(node, points.length)];
+      return outwards(lines, label).map((text, line) => textBoxOf(text, line, place, radius, label));
+    });
   }
 
   /** Returns the free place outside the ring that is nearest to the wanted one. Null if there is none. */

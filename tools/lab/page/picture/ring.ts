@@ -41,14 +41,16 @@ function dataText(key: string, value: string): string {
   return ordered(`${name} = ${cut(value, DATA_ROOM - name.length)}`);
 }
 
-/** Returns the lines beside a node: its votes, its value, its faults. */
+/** Returns the lines beside a node: its votes, its value, its faults. A long key and its value take both lines if they are free. */
 function belowOf(
   { role, voteCount, voters, value, trouble }: LiveNode,
   { key }: LiveView,
 ): readonly string[] {
-  const data = key === null || value === null ? '' : dataText(key, value);
   const votes = votesText(role, voteCount, voters.length);
-  return [votes || data, trouble].filter(line => line !== '');
+  if (votes !== '' || key === null || value === null) return [votes, trouble].filter(line => line !== '');
+  if (trouble !== '') return [dataText(key, value), trouble];
+  if (key.length + value.length <= DATA_ROOM) return [dataText(key, value)];
+  return [`${cut(key, DATA_ROOM + 1)} =`, value].map(ordered);
 }
 
 function descriptionOf(view: LiveView): string {

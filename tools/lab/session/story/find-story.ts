@@ -10,7 +10,7 @@ import { mutantNamed } from '../../../../src/sim/mutants/mutants.ts';
 import { chapterNamed } from '../../essay/chapters.ts';
 import type { Story } from '../../essay/story.ts';
 import { exerciseNamed } from '../../exercises/exercises.ts';
-import type { Experiment } from '../../experiment/experiment.ts';
+import { type Experiment, isDirected } from '../../experiment/experiment.ts';
 
 /** @throws RangeError */
 export function storyOf({ plan }: Experiment): Story | null {
@@ -27,3 +27,7 @@ export function mutantOf({ rule }: Experiment): Mutant | null {
   if (mutant === undefined) throw new InvalidValue(`there is no rule ${rule}`);
   return mutant;
 }
+
+/** Returns whether election timers run out by themselves. */
+export const hasTimers = (experiment: Experiment): boolean =>
+  !isDirected(experiment) || storyOf(experiment)?.setting.hasTimers === true;

@@ -11,7 +11,7 @@ import { EXERCISE_BEGIN_MS, type Exercise } from '../../exercises/exercises.ts';
 import type { Act } from '../../experiment/experiment.ts';
 import { actionOf } from '../act-kinds.ts';
 import { redisLineOf } from '../redis-line.ts';
-import { isPlainCall } from '../verdict/command-effect.ts';
+import { obstacleIn } from '../verdict/command-effect.ts';
 
 /** Shorter than a message, so that no state that a message causes can pass unseen. */
 const POLL_MS = 10;
@@ -72,7 +72,10 @@ export class Referee {
     const kind = redis === null ? actionOf(line)?.kind : undefined;
     if (this.#exercise.hasOnlyTimeouts && kind !== 'timeout')
       return 'the only move in this exercise is timeout';
-    const isMove = redis === null ? kind !== undefined && MOVES.has(kind) : isPlainCall(redis.words);
+    const obstacle = redis === null ? null : obstacleIn(redis.words);
+    if (obstacle === 'text' || obstacle === 'number')
+      return 'an exercise takes only printable ASCII, and numbers of at most 14 digits';
+    const isMove = redis === null ? kind !== undefined && MOVES.has(kind) : obstacle === null;
     if (!isMove)
       return 'the moves in an exercise are SET, GET, INCR, timeout, kill, revive, isolate, partition, cut, edit, heal and snapshot';
     const hasNode = redis === null ? parseQuietly(line, { nodes }) !== null : (redis.node ?? 0) < nodes;

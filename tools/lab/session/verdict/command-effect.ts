@@ -50,9 +50,10 @@ export function keysReadBy([name = '', ...args]: readonly string[]): readonly st
 /** Commands with their number of words. The pictures and the sentences of the lab explain only these. */
 const PLAIN = names('SET/3 GET/2 INCR/2');
 
-/** Whether the command is a plain SET, GET or INCR. */
-export function isPlainCall(words: readonly string[]): boolean {
+/** Returns null for a plain SET, GET or INCR that the checker can follow. */
+export function obstacleIn(words: readonly string[]): 'command' | 'text' | 'number' | null {
+  if (!PLAIN.has(`${words[0]?.toUpperCase()}/${words.length}`)) return 'command';
   // A key beyond ASCII has two spellings: bytes in `effectOf`, and text in the history. The checker counts exactly only up to 2^53.
-  if (words.some(word => /[^ -~]|\d{15}/.test(word))) return false;
-  return PLAIN.has(`${words[0]?.toUpperCase()}/${words.length}`);
+  if (words.some(word => /[^ -~]/.test(word))) return 'text';
+  return words.some(word => /\d{15}/.test(word)) ? 'number' : null;
 }

@@ -31,7 +31,7 @@ export interface LiveVerdict {
 }
 
 /** Why the checker cannot follow a command. */
-export type Obstacle = 'command' | 'connection' | 'client-fault' | 'other-writers';
+export type Obstacle = 'command' | 'text' | 'number' | 'connection' | 'client-fault' | 'other-writers';
 
 /** The moment at which the checker stopped judging some keys, or skipped one read. */
 export interface Exclusion {

@@ -13,7 +13,7 @@ import type { Operation } from '../../../../src/harness/check.ts';
 import { modelledCall } from '../../../../src/harness/script-calls/call-model.ts';
 import { nanosecondsOf } from '../logs/call-log.ts';
 import { ownClientName } from '../logs/client-names.ts';
-import { effectOf, isPlainCall, type KeySet, keysReadBy } from './command-effect.ts';
+import { effectOf, type KeySet, keysReadBy, obstacleIn } from './command-effect.ts';
 import type { LiveChecker, Obstacle } from './live-checker.ts';
 
 export class TypedCalls {
@@ -38,12 +38,12 @@ export class TypedCalls {
 
   /** Must be called before a Redis command is sent. The returned function takes its reply, or null if the connection has closed. */
   begin(node: number, words: readonly string[]): (reply: ClientReply | null) => void {
-    const obstacle = this.#obstacle ?? (this.#changed.has(node) ? 'connection' : null);
+    const obstacle = this.#obstacle ?? (this.#changed.has(node) ? 'connection' : obstacleIn(words));
     const call = {
       client: ownClientName(node),
       node: null,
       args: words,
-      isPlain: obstacle === null && isPlainCall(words),
+      isPlain: obstacle === null,
       callNs: nanosecondsOf(this.#nowMs()),
     };
     const unknown = operationOf({ ...call, end: null });
