@@ -459,6 +459,7 @@ test('on a phone, an exercise with a selected node shows all logs and all button
   await page.waitForSelector('#inspector .buttons');
   for (const [width, height] of [
     [390, 720],
+    [360, 640],
     [320, 640],
   ] as const) {
     await page.setViewportSize({ width, height });
