@@ -442,7 +442,7 @@ export function replyLine({ line, result }: Pick<Remark & { kind: 'reply' }, 'li
 }
 
 const OBSTACLES: Readonly<Record<Obstacle, string>> = {
-  command: 'It follows plain SET, GET and INCR.',
+  command: 'It follows plain SET, GET and INCR, such as n0> GET price.',
   text: 'It follows only keys and values in printable ASCII.',
   number: 'It follows only numbers of at most 14 digits.',
   connection: 'A command such as READONLY, MULTI or SELECT has changed this connection.',
