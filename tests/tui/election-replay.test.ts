@@ -283,7 +283,7 @@ test('the screen stays as it is if the cluster cannot record, and records nothin
     await screen.reply('kill leader');
     assert.equal(
       lines.filter(line => line.includes('election')),
-      ['debug next-election 0'],
+      ['debug next-fault 0'],
     );
   }));
 

@@ -1,11 +1,12 @@
 /**
- * Has the cluster record the election that a fault of the user may cause, and passes the finished record to the screen.
+ * Has the cluster record the election or the repair that a fault of the user may cause, and passes the finished record to the screen.
  *
  * @module
  */
 import { messageOf } from '../../src/base/text/errors.ts';
 import {
   isFailed,
+  isRepairStep,
   isWon,
   type RecordedElection,
 } from '../../src/cluster/common/actions/recorded-election.ts';
@@ -24,7 +25,7 @@ export interface ElectionWatchContext {
 export function watchElection({ handle, replay }: ElectionWatchContext): Poll {
   const execute = (line: string): Promise<CommandResult> =>
     handle.execute(line, 'tui').catch(error => ({ kind: 'failed', text: messageOf(error), code: 'stopped' }));
-  const begun = beginRecording(execute);
+  const begun = beginRecording(execute, 'fault');
   let isStopped = false;
   const stop = (): void => {
     isStopped = true;
@@ -38,7 +39,7 @@ export function watchElection({ handle, replay }: ElectionWatchContext): Poll {
     if (record === null) return;
     // The failed pre-votes of a few nodes are no election while a leader stays in office.
     const hasFailed = record.episodes.some(isFailed) && !record.hasLeader;
-    if (record.episodes.some(isWon) || hasFailed) replay(record);
+    if (record.episodes.some(one => isWon(one) || isRepairStep(one)) || hasFailed) replay(record);
   });
   return { stop };
 }

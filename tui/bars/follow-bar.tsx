@@ -11,7 +11,7 @@ import { shownJobs } from '../state/jobs.ts';
 
 /** The name of what is followed, and its milestones. A narrow screen shows only the milestones. */
 function milestoneRow({ subject, milestones }: Followed, { theme: { glyphs } }: View, width: number): Row {
-  const name = span(`${subject.kind === 'election' ? 'election' : storedText(subject.command)}  `, 'key');
+  const name = span(`${'command' in subject ? storedText(subject.command) : subject.kind}  `, 'key');
   const rowWith = (gap: string): Row =>
     milestones.map(({ name: milestone, isReached }) =>
       isReached

@@ -40,7 +40,7 @@ export const TIME_KEYS: readonly KeyBinding[] = [
     keys: ['.'],
     scopes: ['stopped'],
     action: 'time-step',
-    summary: 'go to the next event of your command or of the election; otherwise to the next message',
+    summary: 'go to the next event of your command, the election or the repair; otherwise to the next message',
     footer: 'next',
   },
   {

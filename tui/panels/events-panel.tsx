@@ -29,6 +29,7 @@ const KIND_STYLES: Readonly<Record<EventLineKind, StyleName>> = {
   fault: 'warning',
   command: 'accent',
   snapshot: 'dim',
+  repair: 'warning',
   membership: 'accent',
   kv: 'plain',
   alarm: 'bad',

@@ -3,6 +3,7 @@ import { compact } from '../../src/base/display/format.ts';
 import { printable } from '../../src/base/display/text.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import { STATE_LINE } from '../../src/contract/status/status.ts';
+import { type RepairMark, repairMark } from '../../src/explain/view/repair-stages.ts';
 import { reportsRaft } from '../../src/explain/view/status-facts.ts';
 import { Cell } from '../components/cell.tsx';
 import { Clickable } from '../components/clickable.tsx';
@@ -20,7 +21,8 @@ import { windowStart } from '../layout/window-start.ts';
 import { BOX_SIZE, LogPicture, logRemark } from '../pictures/log.ts';
 import { lookOf } from '../pictures/node-look.ts';
 import { span } from '../pictures/rows.ts';
-import { followedCopies } from '../state/following.ts';
+import { electionAtCursor } from '../state/election-replay.ts';
+import { followedCopies, steppedRecord } from '../state/following.ts';
 import { isGuided } from '../state/guided.ts';
 import { listedNodes } from '../state/lists/node-list.ts';
 import { entryCursor } from '../state/lists/selection.ts';
@@ -61,6 +63,8 @@ function legendOf(isWide: boolean, mark: string | null): string {
   return isWide ? 'one cell per entry, digit = term' : 'digit = term';
 }
 
+const markText = ({ kind, from, to }: RepairMark): string => `${kind}: ${from === to ? `entry ${from}` : `${from}–${to}`}`;
+
 function Logs({ status }: { readonly status: ClusterStatus }) {
   const state = useAppState();
   const theme = useTheme();
@@ -80,12 +84,14 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const marked = followed.length > 0 || isGuided(state) ? followed : ownEntries(state.events);
   const hasLoad = state.check !== null;
   const isSceneCursor = entryCursor(state) === null;
+  const repair = repairMark(electionAtCursor(state)?.stage.facts ?? steppedRecord(state)?.step.facts ?? []);
   const picture = new LogPicture({
     status,
     theme,
     cursor,
     isSceneCursor,
     marked,
+    repair,
     hasLoad,
     width: room,
     isBoxed,
@@ -107,8 +113,8 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const legend = legendOf(width >= MIN_EXPLAINED_WIDTH, marked.length > 0 ? theme.glyphs.entry : null);
   return (
     <Panel
-      about={cursor === null && !isCut ? legend : ''}
-      chosen={cursor === null ? '' : `entry ${cursor.index} of n${cursor.node}`}
+      about={cursor === null && repair === null && !isCut ? legend : ''}
+      chosen={cursor === null ? (repair === null ? '' : markText(repair)) : `entry ${cursor.index} of n${cursor.node}`}
       note={
         isCut
           ? span(`${height - 1} of ${nodes.length} nodes`, 'dim')

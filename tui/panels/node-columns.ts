@@ -11,7 +11,7 @@ import { votesOf } from '../../src/explain/texts/voting.ts';
 import type { VisiblePart } from '../../src/explain/view/activity-views.ts';
 import { nodeFaults } from '../../src/explain/view/faults.ts';
 import { isForeign, userKeys } from '../../src/explain/view/status-facts.ts';
-import { timerLeft } from '../pictures/node-look.ts';
+import { snapshotShare, timerLeft } from '../pictures/node-look.ts';
 import { bar } from '../pictures/sparkline.ts';
 import { isRecorded } from '../state/cursor.ts';
 import { runningMsSince } from '../state/picture.ts';
@@ -61,10 +61,11 @@ function progressNumber(pick: 'match' | 'next') {
   };
 }
 
-/** Number of entries that the node's log lacks compared with the leader's log. */
+/** Number of entries that the node's log lacks compared with the leader's log, or how much of a snapshot has arrived. */
 function lag({ node, raft, status, glyphs }: Source): Cell {
   const leader = status.leader === null ? undefined : status.nodes[status.leader];
   if (raft === null || leader?.raft == null || leader.node === node.node) return { text: '-', style: 'dim' };
+  if (node.lag?.snapshot !== undefined) return { text: snapshotShare(node.lag.snapshot), style: 'warning' };
   const behind = leader.raft.lastIndex - raft.lastIndex;
   if (behind <= 0) return { text: '0', style: 'dim' };
   return { text: glyphs.minus + compact(behind), style: behind > 100 ? 'warning' : 'plain' };

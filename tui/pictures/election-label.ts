@@ -115,7 +115,7 @@ export function electionLabelRows(
   };
   const values = value === null ? [] : [[value]];
   if (hasOwnRow) {
-    const role = hasRole || word.length >= width ? [] : [span(word, word === 'follower' ? 'dim' : style)];
+    const role = hasRole || word.length >= width || word === 'follower' ? [] : [span(word, style)];
     if (hasRole && term !== null) return [title, ...values, [span(`term ${term}`)]];
     return [withTerm(title), ...values, part === undefined ? role : partIn(width)];
   }

@@ -8,6 +8,7 @@ import { compact } from '../../src/base/display/format.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import { type LogColumn, logColumns } from '../../src/explain/view/log-columns.ts';
 import { conflicts, contradicts, outlineOf, termAt } from '../../src/explain/view/log-terms.ts';
+import type { RepairMark } from '../../src/explain/view/repair-stages.ts';
 import type { EntryAt } from '../../src/explain/view/selected.ts';
 import type { EntryPosition } from '../../src/store/raft/types/decision.ts';
 import { activityOf } from '../state/samples.ts';
@@ -60,6 +61,7 @@ interface LogOptions {
   readonly isSceneCursor?: boolean;
   /** The entries of the user's writes. The first ones stay in view. */
   readonly marked: readonly EntryPosition[];
+  readonly repair?: RepairMark | null;
   /** Whether a load appends entries all the time. Its older entries are then folded. */
   readonly hasLoad: boolean;
   readonly width: number;
@@ -75,7 +77,7 @@ export class LogPicture {
   readonly #marked: readonly EntryPosition[];
 
   constructor(options: LogOptions) {
-    const { status, cursor, marked, hasLoad, width, isBoxed } = options;
+    const { status, cursor, marked, repair, hasLoad, width, isBoxed } = options;
     this.#options = options;
     this.#entryWidth = isBoxed ? BOX_SIZE : 1;
     const logs = status.nodes.flatMap(({ raft, state }) =>
@@ -85,7 +87,7 @@ export class LogPicture {
       status.nodes.some(node => termAt(node, index) === term);
     const maxPinned = Math.max(2, Math.floor(width / this.#entryWidth / ENTRIES_PER_PIN));
     this.#marked = marked.filter(isInALog);
-    const pinned = this.#marked.slice(0, maxPinned).map(({ index }) => index);
+    const pinned = [...(repair ? [repair.from, repair.to] : []), ...this.#marked.slice(0, maxPinned).map(({ index }) => index)];
     // The number of a marked entry needs room to the right of the entry.
     const spare = pinned.length === 0 ? 0 : String(Math.max(...pinned)).length;
     const room = {
@@ -113,7 +115,7 @@ export class LogPicture {
 
   /** Draws the indexes of the first entry, of each entry after a fold, and of some more. A tick marks their entries, and a diamond a marked one. */
   scale(): Row {
-    const { cursor, width, theme, isBoxed } = this.#options;
+    const { cursor, repair, width, theme, isBoxed } = this.#options;
     const middle = isBoxed ? 1 : 0;
     const cells = new Array<string>(width).fill(' ');
     const isFree = (from: number, to: number): boolean =>
@@ -140,7 +142,7 @@ export class LogPicture {
     for (const { place, index } of entries)
       if (index % (isBoxed ? TICK / 2 : TICK) === 0) write(place, index);
     const text = cells.join('').trimEnd();
-    const at = entries.find(({ index }) => index === cursor?.index)?.place;
+    const at = entries.find(({ index }) => index === (cursor?.index ?? repair?.from))?.place;
     if (at === undefined) return [span(text, 'dim')];
     // The cursor replaces a whole number, because a part of it would read as another number.
     const [start, end] = [text.lastIndexOf(' ', at) + 1, `${text} `.indexOf(' ', at)];
@@ -179,10 +181,15 @@ export class LogPicture {
   }
 
   #entry(node: NodeStatus, index: number): Span {
-    const { status, theme, cursor, isSceneCursor } = this.#options;
+    const { status, theme, cursor, isSceneCursor, repair } = this.#options;
     const term = termAt(node, index);
     const { raft } = node;
     const isSelected = cursor?.node === node.node && cursor.index === index;
+    if (repair?.nodes.includes(node.node) && index >= repair.from && index <= repair.to) {
+      if (term !== null) return inverse(String(term % 10), 'focus');
+      if (repair.kind === 'deleted') return inverse(theme.glyphs.cut, 'bad');
+      if (index > (raft?.lastIndex ?? 0)) return inverse(theme.glyphs.unknown, 'focus');
+    }
     if (raft === null || term === null) {
       // The entry is in a snapshot, or older than the node's report.
       const mark = index <= (raft?.lastIndex ?? 0) ? theme.glyphs.none : ' ';

@@ -18,7 +18,7 @@ import { type Replicas, type ReplicatedKey, ringReplicas, standingOf } from '../
 import { activityOf } from '../state/samples.ts';
 import type { State } from '../state/state.ts';
 import { entriesBehind } from './log.ts';
-import { lookOf, nodeLook, timerLeft } from './node-look.ts';
+import { lookOf, nodeLook, snapshotShare, timerLeft } from './node-look.ts';
 import { valueText } from './replica-table.ts';
 import { fitRow, type Row, rowWidth, type Span, span, type View } from './rows.ts';
 import { bar } from './sparkline.ts';
@@ -90,21 +90,31 @@ function timerSpan({ state, theme }: View, node: NodeStatus, width: number): Spa
 }
 
 /** Says why a node is special. Returns null if it is not, and so has room for its timer. */
-function conditionSpan({ state }: View, node: NodeStatus, status: ClusterStatus): Span | null {
+function conditionSpan(view: View, node: NodeStatus, status: ClusterStatus): Span | null {
+  const { state } = view;
   if (state.phase.kind === 'silent') return span('');
   const [fault] = nodeFaults(node);
   if (fault !== undefined) return span(fault, 'bad');
   const followed = steppedRecord(state)?.subject.kind;
   if (followed === 'write' || followed === 'read') return span('');
-  const lag = status.commit - (node.raft?.applied ?? status.commit);
-  const isBehind = lag >= MIN_SHOWN_LAG + status.writesPerSecond / 2 || (lag > 0 && node.state !== 'up');
-  if (isBehind) {
-    // The Log panel counts in the same way.
-    // Without a leader, a node lacks at least the committed entries beyond its log.
-    const missing = Math.max(entriesBehind(node, status), status.commit - (node.raft?.lastIndex ?? 0));
-    return span(missing > 0 ? `${compact(missing)} behind` : `${compact(lag)} to apply`, 'warning');
+  const [text] = lagTexts(view, node, status);
+  return text === undefined ? null : span(text, 'warning');
+}
+
+/** Says how far a node is behind: in words, and in a few cells. Empty if it is not behind. */
+function lagTexts({ theme }: View, node: NodeStatus, status: ClusterStatus): readonly string[] {
+  const snapshot = node.lag?.snapshot;
+  if (snapshot !== undefined) {
+    const share = snapshotShare(snapshot);
+    return [`snapshot ${share}`, share];
   }
-  return null;
+  const lag = status.commit - (node.raft?.applied ?? status.commit);
+  const isAway = node.state !== 'up' || node.lag !== undefined;
+  if (lag < (isAway ? 1 : MIN_SHOWN_LAG + status.writesPerSecond / 2)) return [];
+  // The Log panel counts in the same way. Without a leader, a node lacks at least the committed entries beyond its log.
+  const missing = Math.max(entriesBehind(node, status), status.commit - (node.raft?.lastIndex ?? 0));
+  const distance = compact(missing > 0 ? missing : lag);
+  return [`${distance} ${missing > 0 ? 'behind' : 'to apply'}`, theme.glyphs.minus + distance];
 }
 
 /** Returns the longest text for a term that fits; null: none fits. */
@@ -135,11 +145,26 @@ export function labelRows(
   const mark = progress?.mark ?? span('');
   const hasTerm = haveTermsApart(status) || steppedRecord(state)?.subject.kind === 'election';
   const termIn = (room: number) => (hasTerm && node.raft !== null ? termSpan(node.raft.term, room) : null);
-  const room = width - name.length - mark.text.length - 1;
-  // In a low label, the glyph has to name the role if the term needs its place.
-  const titleTerm = isTall ? null : termIn(room);
-  const hasRole = isTall || (titleTerm === null && value !== null && !isPlain && look.word.length < room);
+  const special = progress?.words ?? conditionSpan(view, node, status);
+  const isTimerTelling = (timerLeft(node) ?? 1) <= HEALTHY_TIMER || (status.speed ?? 1) !== 1;
+  const timerIn = (cells: number): Span | null =>
+    special === null && isTimerTelling && cells >= MIN_TIMER_CELLS ? timerSpan(view, node, cells) : null;
+  const condition = special ?? timerIn(isTall ? width : width - 1) ?? span('');
   const role = span(look.word, isPlain ? 'dim' : look.style);
+  // The glyph says that a node is a follower, so a low label leaves the word out.
+  const second = value ?? (isPlain ? condition : role);
+  const details = (isTall ? [value, termIn(width), condition] : [second])
+    .filter(one => one !== null)
+    .filter(({ text }) => text !== '' && (isTall || text !== condition.text || text.length <= width))
+    .slice(0, height - 1);
+  const room = width - name.length - mark.text.length - 1;
+  // The distance to the leader matters most, and stands beside the name if it has no row.
+  const [lagWords, shortLag] = special?.text === '' || progress !== null ? [] : lagTexts(view, node, status);
+  const needsLag = shortLag !== undefined && shortLag.length <= room && !details.some(({ text }) => text === lagWords);
+  const hasRole = isTall || (value !== null && !isPlain && look.word.length < room);
+  const beside = needsLag
+    ? span(shortLag, 'warning')
+    : ((isTall ? null : termIn(room)) ?? (hasRole ? role : value === null ? null : timerIn(room)));
   const title = [
     span(state.node === node.node ? theme.glyphs.selected : '', 'focus'),
     span(name, look.style),
@@ -149,26 +174,9 @@ export function labelRows(
       !isTall && steppedRecord(state)?.inFlight[0]?.to === node.node ? theme.glyphs.incoming : '',
       'focus',
     ),
-    ...(hasRole ? [span(' '), role] : []),
-    ...(titleTerm === null ? [] : [span(' '), titleTerm]),
+    ...(beside === null ? [] : [span(' '), beside]),
   ];
-  const special = progress?.words ?? conditionSpan(view, node, status);
-  const isTimerTelling = (timerLeft(node) ?? 1) <= HEALTHY_TIMER || (status.speed ?? 1) !== 1;
-  const timerIn = (cells: number): Span | null =>
-    special === null && isTimerTelling && cells >= MIN_TIMER_CELLS ? timerSpan(view, node, cells) : null;
-  const condition = special ?? timerIn(isTall ? width : width - 1) ?? span('');
-  if (isTall) {
-    const details = [value, termIn(width), condition]
-      .filter(one => one !== null)
-      .filter(({ text }) => text !== '')
-      .slice(0, height - 1);
-    return [title, ...details.map(one => fitRow([one], width))];
-  }
-  const isConditionTelling = condition.text !== '' && condition.text.length <= width;
-  const second = value ?? (isPlain && isConditionTelling ? condition : role);
-  // The value has taken the row of the timer.
-  const timer = value === null ? null : timerIn(width - rowWidth(title) - 1);
-  return [timer === null ? title : [...title, span(' '), timer], fitRow([second], width)].slice(0, height);
+  return [title, ...details.map(one => fitRow([one], width))];
 }
 
 function partSpan(view: View, node: NodeStatus, part: VisiblePart, width: number): Span | null {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { NodeStatus } from '../../src/contract/status/status.ts';
+import type { NodeLag, NodeStatus } from '../../src/contract/status/status.ts';
 import { type Activity, activityOf } from '../state/samples.ts';
 import type { Glyphs, StyleName } from '../theme/theme.ts';
 
@@ -43,6 +43,9 @@ export function nodeLook(node: NodeStatus, isSilent = false): Look {
 export function lookOf(activity: Activity): Look {
   return LOOKS[activity];
 }
+
+export const snapshotShare = ({ receivedBytes, totalBytes }: NonNullable<NodeLag['snapshot']>): string =>
+  `${Math.floor((100 * receivedBytes) / totalBytes)}%`;
 
 /** Returns the share of its election timeout that a node has left; null: its timer does not run. */
 export function timerLeft({ state, raft }: NodeStatus): number | null {

@@ -7,6 +7,7 @@
 import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import { type ElectionStage, electionStages } from '../../src/explain/view/election-stages.ts';
+import { termAt } from '../../src/explain/view/log-terms.ts';
 import { statusAtStage } from '../../src/explain/view/stage-status.ts';
 import type { StageAt } from './cursor.ts';
 import type { EventLine, EventLines } from './event-lines.ts';
@@ -47,9 +48,10 @@ export function electionAtCursor({ cursor, nowMs }: State): ElectionMoment | nul
   return { record, stage, share: Math.max(0, Math.min(1, share)) };
 }
 
-/** Whether a line reports a step of an election that its node has not made yet; null: the line is about something else. */
+/** Whether a line reports a step of an election or a repair that its node has not made yet; null: the line is about something else. */
 function isAhead({ node, detail, campaign }: EventLine, status: ClusterStatus): boolean | null {
-  const { raft = null, inferred } = status.nodes[node ?? -1] ?? {};
+  const own = status.nodes[node ?? -1];
+  const { raft = null, inferred } = own ?? {};
   const { role, term = 0 } = raft ?? inferred ?? {};
   switch (detail?.code) {
     case 'campaign':
@@ -63,6 +65,10 @@ function isAhead({ node, detail, campaign }: EventLine, status: ClusterStatus): 
       return term < detail.term || (term === detail.term && role === 'candidate');
     case 'step-down':
       return term < detail.term || (term === detail.term && role === 'leader');
+    case 'entries-deleted':
+      return own !== undefined && termAt(own, detail.first.index) === detail.first.term;
+    case 'caught-up':
+      return (raft?.lastIndex ?? 0) < detail.index;
     default:
       return null;
   }

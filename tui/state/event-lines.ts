@@ -14,6 +14,7 @@ import type { CommandResult } from '../../src/cluster/control/handle.ts';
 import { detailOf } from '../../src/cluster/old-data/old-texts.ts';
 import type { EventDetail, LossDetail } from '../../src/contract/status/event-detail.ts';
 import type { ClusterEvent, ClusterEventKind, ClusterStatus } from '../../src/contract/status/status.ts';
+import type { EntryPosition } from '../../src/store/raft/types/decision.ts';
 import { textFilter } from './text-filter.ts';
 
 /** Maximum distance of a line that still counts new losses. The user no longer looks at lines further up. */
@@ -195,6 +196,17 @@ function textOf(text: string, detail: EventDetail | null): string {
   return `${SOURCE_NAMES[detail.source] ?? detail.source}: ${commandText({ ...detail, isTry: false })}`;
 }
 
+const MAX_NAMED_WRITES = 3;
+
+/** Names the writes of this terminal in deleted entries, as in ` (set x lost)`. Events show no commands of other clients. */
+export function deletedWritesText(lines: readonly EventLine[], first: EntryPosition, last: EntryPosition): string {
+  const isDeleted = ({ index, term }: EntryPosition): boolean =>
+    index >= first.index && index <= last.index && term >= first.term && term <= last.term;
+  const writes = lines.filter(({ kind, fate }) => kind === 'you' && fate?.copies.some(({ entry }) => isDeleted(entry)));
+  const named = writes.slice(0, MAX_NAMED_WRITES).map(({ text }) => text.replace(/^(?:via \S+|n\d+>) /, ''));
+  return writes.length === 0 ? '' : ` (${named.join(', ')}${writes.length > named.length ? ', …' : ''})`;
+}
+
 function lineOf(event: Omit<ClusterEvent, 'sequence'>, id: number): EventLine {
   const detail = detailOf(event);
   return {
@@ -281,7 +293,8 @@ export function addClusterEvents(before: EventLines, status: ClusterStatus, isTo
     if (detail?.code === 'started' && countStart(lines, event)) continue;
     if (detail?.code === 'voters' && countMembers(lines, event)) continue;
     const vote = campaignOf(event.node, detail);
-    if (vote === null) insertByTime(lines, lineOf(event, nextId++));
+    const writes = detail?.code === 'entries-deleted' ? deletedWritesText(lines, detail.first, detail.last) : '';
+    if (vote === null) insertByTime(lines, lineOf({ ...event, text: event.text + writes }, nextId++));
     else if (!countVote(lines, vote, status)) {
       insertByTime(lines, { ...lineOf(event, nextId++), text: campaignText(vote, status), campaign: vote });
     }
@@ -401,7 +414,7 @@ type EventFilter = (typeof EVENT_FILTERS)[number];
 
 const FILTER_KINDS: Readonly<Record<Exclude<EventFilter, 'all'>, readonly EventLineKind[]>> = {
   elections: ['election', 'leader', 'step-down', 'vote', 'membership'],
-  faults: ['crash', 'restart', 'fault', 'snapshot'],
+  faults: ['crash', 'restart', 'fault', 'snapshot', 'repair'],
   commands: ['you', 'step', 'fate', 'command', 'kv'],
   trouble: ['crash', 'alarm', 'step-down'],
 };

@@ -1,11 +1,12 @@
 /**
- * The write, read or election that the user follows step by step while time stands still.
+ * The write, read, election or repair that the user follows step by step while time stands still.
  *
  * @module
  */
 import type { FollowEnd } from '../../src/cluster/common/actions/action.ts';
 import type { Followed, WriteCopy } from '../../src/cluster/common/actions/followed.ts';
 import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import { nodesToRepair } from '../../src/cluster/control/status/needs-repair.ts';
 import { keepsOffice } from '../../src/explain/texts/voting.ts';
 import { standsStill } from '../../src/explain/view/status-facts.ts';
 import { addSteps } from './event-lines.ts';
@@ -46,13 +47,13 @@ export function withoutFinishedRecord(state: State): State {
     : state;
 }
 
-/** Whether the next step belongs to a command or to an election. */
+/** Whether the next step belongs to a command, to an election or to a repair. */
 export function hasEventToFollow(state: State): boolean {
   const { following, status, jobs } = state;
   if (following === null || status === null || isGuided(state)) return false;
   const isUnfinished = following.record?.isOver === false;
   const hasWaitingCommand = jobs.some(({ isKeyCommand }) => isKeyCommand === true);
-  return isUnfinished || hasWaitingCommand || keepsOffice(status) === null;
+  return isUnfinished || hasWaitingCommand || keepsOffice(status) === null || nodesToRepair(status).length > 0;
 }
 
 /** Returns the record in the reply to a step; null: the reply has none. */

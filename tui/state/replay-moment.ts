@@ -1,12 +1,13 @@
 /**
- * What the ring shows of a slow replay at one moment: that of an election, or else that of a write.
+ * What the ring shows of a slow replay at one moment: that of an election or a repair, or else that of a write.
  *
  * @module
  */
 import type { FollowedMessage } from '../../src/cluster/common/reasons/fact.ts';
-import { electionStages } from '../../src/explain/view/election-stages.ts';
+import { type ElectionStage, electionStages } from '../../src/explain/view/election-stages.ts';
 import { standsStill } from '../../src/explain/view/status-facts.ts';
 import { type ElectionMoment, electionAtCursor } from './election-replay.ts';
+import { deletedWritesText } from './event-lines.ts';
 import type { State } from './state.ts';
 import { playedWrite } from './write-replay.ts';
 
@@ -22,9 +23,12 @@ export interface ReplayMoment {
   readonly election: ElectionMoment | null;
 }
 
-function momentOf(election: ElectionMoment): ReplayMoment {
-  const { text, travelling, arrived } = election.stage;
-  const texts = electionStages(election.record).map(stage => stage.text);
+function momentOf(election: ElectionMoment, state: State): ReplayMoment {
+  const { travelling, arrived } = election.stage;
+  const { lines } = (state.present ?? state).events;
+  const textOf = ({ text, facts: [fact] }: ElectionStage): string =>
+    fact?.kind === 'deleted' ? `${text.slice(0, -1)}${deletedWritesText(lines, fact.first, fact.last)}.` : text;
+  const [text, texts] = [textOf(election.stage), electionStages(election.record).map(textOf)];
   return { text, texts, travelling, arrived, share: election.share, election };
 }
 
@@ -32,7 +36,7 @@ function momentOf(election: ElectionMoment): ReplayMoment {
 export function replayMomentOf(state: State): ReplayMoment | null {
   const { status, phase, cursor } = state;
   const election = electionAtCursor(state);
-  if (election !== null) return momentOf(election);
+  if (election !== null) return momentOf(election, state);
   const text = cursor?.text;
   if (text !== undefined)
     return { text, texts: [text], travelling: [], arrived: [], share: 1, election: null };

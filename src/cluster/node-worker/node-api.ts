@@ -30,6 +30,7 @@ const RUNTIME_VARIABLES = [
   'flights',
   'followed',
   'next-election',
+  'next-fault',
   'next-lesson',
   'election',
   'fates',

@@ -101,6 +101,7 @@ export class RuntimeControl extends SupervisedControl {
     if (variable === 'flights') return this.#runtime.router.tap.latest(MAX_FLIGHTS);
     if (variable === 'followed') return this.#narrator().watch();
     if (variable === 'next-election') return this.#narrator().elections.begin('election');
+    if (variable === 'next-fault') return this.#narrator().elections.begin('fault');
     if (variable === 'next-lesson') return this.#narrator().elections.begin('lesson');
     if (variable === 'election') return this.#narrator().elections.read();
     if (variable === 'fates') return this.#runtime.fates.list();

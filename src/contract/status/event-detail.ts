@@ -15,6 +15,7 @@ export type ClusterEventKind =
   | 'fault'
   | 'command'
   | 'snapshot'
+  | 'repair'
   | 'membership'
   | 'kv'
   | 'alarm';

@@ -109,6 +109,10 @@ export class Past {
     return this.#nodes[node]?.hasReports === true;
   }
 
+  lastIndexOf(node: number): number {
+    return this.#nodes[node]?.last ?? 0;
+  }
+
   /** Returns what the next event would tell, without applying it. */
   factsOf(event: TracedEvent): readonly Fact[] {
     const reports = this.#reportsOf(event);
@@ -347,6 +351,7 @@ function applyReport(node: PastNode, at: number, report: RaftReport): void {
   if (report.kind === 'granted' && !report.isPreVote) node.vote = report;
   if (report.kind === 'became' && (report.role === 'candidate' || report.role === 'leader'))
     node.vote = { term: report.term, candidate: at };
+  if (report.kind === 'deleted') node.last = report.first.index - 1;
   if (report.kind === 'snapshot-accepted') Object.assign(node, { last: report.index, commit: report.index });
 }
 

@@ -151,6 +151,8 @@ export class TraceProjector {
     // Every node stops at the end of the program, so these lines are left out.
     if (detail?.code === 'stopped') return null;
     if (this.#past.reports(event.node) && kind === 'install') return null;
+    // Up to 0.16.0, no report precedes a deletion.
+    if (kind === 'truncate' && this.#past.lastIndexOf(event.node) < event.index) return null;
     // The event log contains the reason for the crash.
     if (kind === 'crash' && this.#hasLog) return null;
     if (detail?.code !== 'command') return [reported.kind, node ?? -1, text];

@@ -1,5 +1,5 @@
 /**
- * Divides a recorded election into the stages of its replay. The words of a stage are those of the steps.
+ * Divides a recorded election, and the repairs of logs around it, into the stages of its replay. The words of a stage are those of the steps.
  *
  * @module
  */
@@ -16,8 +16,9 @@ import {
   type StatusExcerpt,
 } from '../../cluster/common/actions/recorded-election.ts';
 import { voteCount } from '../../cluster/common/history/history.ts';
-import type { Fact } from '../../cluster/common/reasons/fact.ts';
+import { type Fact, isRepair } from '../../cluster/common/reasons/fact.ts';
 import { factText } from '../../cluster/common/reasons/step-text.ts';
+import { type LogEnds, logEndsAfter, repairMessages } from './repair-stages.ts';
 
 /** What a node has done in the round so far. */
 export type Part =
@@ -37,6 +38,8 @@ export interface ElectionStage {
   readonly nodes: ReadonlyMap<number, NodeRole>;
   /** The logs, the links and the calls at this stage. */
   readonly excerpt: StatusExcerpt | undefined;
+  /** The logs that a repair has changed so far. The excerpt may be older. */
+  readonly logEnds?: LogEnds;
   /** The votes that a candidate needs at this stage. */
   readonly quorum: number;
   /** The node that the stage is mainly about. */
@@ -296,35 +299,35 @@ class RoundStages {
 function momentStage(
   { fact, nodes, before }: Episode & { kind: 'moment' },
   record: RecordedElection,
+  previous: ElectionStage | undefined,
 ): ElectionStage {
   const [focus = 0] = 'nodes' in fact ? fact.nodes : [];
-  const snapshot = (from: number, to: number): readonly RecordedMessage[] => [
-    { from, to, purpose: 'snapshot', fate: fact.kind === 'snapshot-sent' ? 'in-flight' : 'arrived' },
-  ];
   return {
     facts: [fact],
     text: textOf([fact], record),
-    travelling: fact.kind === 'snapshot-sent' ? snapshot(focus, fact.follower) : [],
-    arrived: fact.kind === 'snapshot-accepted' ? snapshot(fact.leader, focus) : [],
+    travelling: isRepair(fact) ? repairMessages(fact) : [],
+    arrived: [],
+    logEnds: logEndsAfter(previous?.logEnds, fact),
     parts: new Map(),
     nodes: byNode(nodes),
     excerpt: before,
     quorum: record.quorum,
     focus,
-    isBrief: false,
+    isBrief: isRepair(fact) && previous?.facts[0]?.kind === fact.kind,
   };
 }
 
 const knownStages = new WeakMap<RecordedElection, readonly ElectionStage[]>();
 
 export function electionStages(record: RecordedElection): readonly ElectionStage[] {
-  const stages =
-    knownStages.get(record) ??
-    record.episodes.flatMap(episode =>
-      episode.kind === 'round' ? new RoundStages(episode, record).stages : momentStage(episode, record),
-    );
-  knownStages.set(record, stages);
-  return stages;
+  return knownStages.getOrInsertComputed(record, () => {
+    const stages: ElectionStage[] = [];
+    for (const episode of record.episodes) {
+      if (episode.kind === 'round') stages.push(...new RoundStages(episode, record).stages);
+      else stages.push(momentStage(episode, record, stages.at(-1)));
+    }
+    return stages;
+  });
 }
 
 /** Returns the position of the stage that decides the election: the vote that makes a majority, or else the last refusal. */

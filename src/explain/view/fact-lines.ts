@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Fact } from '../../cluster/common/reasons/fact.ts';
+import { type Fact, isRepair } from '../../cluster/common/reasons/fact.ts';
 import { factText } from '../../cluster/common/reasons/step-text.ts';
 import type { LoggedEvent } from '../../contract/status/event-detail.ts';
 import type { ClusterEventKind } from '../../contract/status/status.ts';
@@ -16,6 +16,7 @@ const KINDS: Partial<Record<Fact['kind'], ClusterEventKind>> = {
   'stepped-down': 'step-down',
   compacted: 'snapshot',
   'snapshot-sent': 'snapshot',
+  'snapshot-part': 'snapshot',
   'snapshot-accepted': 'snapshot',
   'learner-added': 'membership',
   promoted: 'membership',
@@ -30,6 +31,8 @@ const TOLD_AS_FACTS: ReadonlySet<string | undefined> = new Set([
   'voters',
   'snapshot-sent',
   'snapshot-installed',
+  'entries-deleted',
+  'caught-up',
 ]);
 
 /** Whether a fact says the same as this line of the event log. */
@@ -40,7 +43,7 @@ export const factLine = (
   fact: Fact,
   voters: number,
 ): { readonly kind: ClusterEventKind; readonly text: string } => ({
-  kind: KINDS[fact.kind] ?? 'election',
+  kind: KINDS[fact.kind] ?? (isRepair(fact) ? 'repair' : 'election'),
   text: factText(fact, voters),
 });
 

@@ -15,6 +15,7 @@ import { PERFECT_LINK } from '../../contract/link-faults.ts';
 import type { ClusterStatus, LinkCounters, LinkStatus, NodeStatus } from '../../contract/status/status.ts';
 import type { RaftStatus } from '../../store/node/status/driver-status.ts';
 import type { ElectionStage } from './election-stages.ts';
+import { withLogEnds } from './repair-stages.ts';
 
 const NO_COUNTERS: LinkCounters = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, bytes: 0 };
 
@@ -155,7 +156,7 @@ export function statusAtStage(
   stage: ElectionStage,
 ): ClusterStatus {
   const excerpt = stage.excerpt ?? near;
-  const nodes = excerpt.nodes.map(node => nodeAt(stage, node, record.isInferred === true));
+  const nodes = withLogEnds(excerpt.nodes.map(node => nodeAt(stage, node, record.isInferred === true)), stage.logEnds);
   const members = nodes.filter(({ state }) => state !== 'removed');
   return {
     ...near,

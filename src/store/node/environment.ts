@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { StepDownReason } from '../raft/types/decision.ts';
+import type { EntryPosition, StepDownReason } from '../raft/types/decision.ts';
 import type { RaftId } from '../raft/types/ids.ts';
 import type { NodeIndex } from './peer-id.ts';
 import type { Outcome } from './requests/outcome.ts';
@@ -30,7 +30,12 @@ export type DriverEvent =
   | { readonly code: 'state-differs'; readonly index: number; readonly nodes: readonly number[] }
   /** The data in memory does not match its hash. */
   | { readonly code: 'data-damaged'; readonly index: number }
-  | { readonly code: 'snapshot-made' | 'snapshot-installed'; readonly index: number }
+  /** The node has deleted the end of its log, because the leader has other entries there. */
+  | { readonly code: 'entries-deleted'; readonly first: EntryPosition; readonly last: EntryPosition }
+  /** The node had fallen behind. Its log has grown by `entries`, and ends at `index`. */
+  | { readonly code: 'caught-up'; readonly entries: number; readonly index: number }
+  | { readonly code: 'snapshot-made'; readonly index: number }
+  | { readonly code: 'snapshot-installed'; readonly index: number; readonly bytes: number }
   | { readonly code: 'snapshot-sent'; readonly index: number; readonly to: number }
   /** The leader's last audit has ended in a tie. */
   | { readonly code: 'snapshot-withheld'; readonly to: number }

@@ -118,6 +118,10 @@ export class Raft {
     return this.#state.log.firstIndex;
   }
 
+  get lastTerm(): number {
+    return this.#state.log.lastTerm;
+  }
+
   get lastIndex(): number {
     return this.#state.log.lastIndex;
   }

@@ -57,13 +57,15 @@ export class Truth {
   readonly rounds: TrueRound[] = [];
   /** The messages of elections that a core has handled, as `type from to`. */
   readonly handled: string[] = [];
+  /** The entries that a leader's message has removed from a log, as `node first last`. */
+  readonly deletions: string[] = [];
   readonly #patches = new Patches();
   readonly #cores = new WeakMap<Tracker, RaftState>();
   readonly #rounds = new WeakMap<RaftState, { readonly number: number; readonly round: TrueRound }>();
 
   constructor() {
     const look = (state: RaftState | undefined): void => state && this.look(state);
-    const [cores, handle] = [this.#cores, this.#handle.bind(this)];
+    const [cores, handle, { deletions }] = [this.#cores, this.#handle.bind(this), this];
     for (const name of ['step', 'tick', 'campaign', 'hasReady'] as const) {
       this.#patches.method(
         Raft,
@@ -72,7 +74,13 @@ export class Truth {
           function (this: Raft, ...args: never[]) {
             look(this.inspect());
             if (name === 'step') handle(...(args as unknown as Parameters<Raft['step']>));
+            const [{ type = '' } = {}] = args as { readonly type?: string }[];
+            const { commitIndex, lastIndex } = this;
+            const open = Array.from({ length: lastIndex - commitIndex }, (_, at) => this.termAt(commitIndex + 1 + at));
             const result: unknown = (original as (...args: never[]) => unknown).apply(this, args);
+            const changed = open.findIndex((term, at) => this.termAt(commitIndex + 1 + at) !== term);
+            if (type === 'AppendEntries' && changed >= 0)
+              deletions.push(`${nodeOf(this.id)} ${commitIndex + 1 + changed} ${lastIndex}`);
             look(this.inspect());
             return result as never;
           },

@@ -13,12 +13,17 @@ import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.
 import { scriptOfText } from '../../../src/cluster/chaos/script/script-of-text.ts';
 import type { RecordedElection } from '../../../src/cluster/common/actions/recorded-election.ts';
 import { voteCount } from '../../../src/cluster/common/history/history.ts';
+import { isRepair } from '../../../src/cluster/common/reasons/fact.ts';
 import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
+import type { ClusterStatus } from '../../../src/contract/status/status.ts';
+import { arrowsOf } from '../../../src/explain/page/recording/arrows.ts';
+import { activityAt } from '../../../src/explain/page/recording/words.ts';
 import { Moments } from '../../../src/explain/page/recording/moments.ts';
 import { Past } from '../../../src/explain/replay/past.ts';
 import { parseLine, type TracedEvent } from '../../../src/explain/replay/trace-events.ts';
 import { TraceProjector } from '../../../src/explain/replay/trace-projector.ts';
 import { electionStages } from '../../../src/explain/view/election-stages.ts';
+import { statusAtStage } from '../../../src/explain/view/stage-status.ts';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.ts';
 import { withSimulatedCluster } from '../../../src/sim/cluster/simulated-cluster.ts';
 import { Projector } from '../../../tools/lab/session/lab-view.ts';
@@ -26,6 +31,7 @@ import { EXAMPLES } from '../../examples/run-example.ts';
 import { isLong } from '../../helpers/long-form.ts';
 import { sessionOf } from '../../tools/lab/sessions.ts';
 import { judgeCounts } from './page-counts.ts';
+import { judgeRepair } from './repairs.ts';
 import { nowMs, type TrueState, Truth } from './truth.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-views-'));
@@ -37,6 +43,7 @@ const RECORDING_MS = 900;
 
 interface Recorded {
   readonly record: RecordedElection;
+  readonly near: ClusterStatus;
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -64,7 +71,7 @@ async function run(file: ScriptFile, seed: number, recordingMs = RECORDING_MS): 
     let fromMs = nowMs();
     recorder?.begin('lesson');
     const read = (): void => {
-      if (recorder !== undefined) records.push({ record: recorder.read(), fromMs, toMs: nowMs() });
+      if (recorder !== undefined) records.push({ record: recorder.read(), near: machine.runtime.view.status(), fromMs, toMs: nowMs() });
       recorder?.begin('lesson');
       fromMs = nowMs();
     };
@@ -135,7 +142,7 @@ function judgePage({ truth, events, hasStrayMessages }: Run): void {
     const atMs = first.atMs + view.atMs;
     for (const kind of judgeCounts(truth, moments, at, atMs - ROUNDED_MS, atMs + ROUNDED_MS)) seen.add(kind);
     // The page has a step between the deletion of entries and their replacement, which the core does at once.
-    const truncating = moments.notesAt(at).find(([, , text]) => text.startsWith('deletes entries'))?.[1];
+    const deleting = moments.notesAt(at).some(([, , text]) => / deletes? entr/.test(text));
     for (const { node, role, term, voteCount: votes = 0, first, last } of view.nodes) {
       seen.add(role);
       if (['down', 'paused', 'starting', 'faulty'].includes(role)) continue;
@@ -144,7 +151,7 @@ function judgePage({ truth, events, hasStrayMessages }: Run): void {
         term,
         votes,
         first,
-        last: node === truncating ? null : last,
+        last: deleting ? null : last,
       };
       assertTrue(
         shown,
@@ -163,9 +170,10 @@ function judgePage({ truth, events, hasStrayMessages }: Run): void {
 }
 
 function judgeTerminal({ truth, records, hasStrayMessages }: Run): void {
-  for (const { record, fromMs, toMs } of records) {
+  for (const { record, near, fromMs, toMs } of records) {
     const rounds = truth.rounds.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
-    for (const { facts, nodes, parts, text } of electionStages(record)) {
+    for (const stage of electionStages(record)) {
+      const { facts, nodes, parts, text } = stage;
       const where = `terminal from ${fromMs}, "${text}"`;
       for (const { node, role, term, isUp } of nodes.values()) {
         const states = truth
@@ -181,6 +189,7 @@ function judgeTerminal({ truth, records, hasStrayMessages }: Run): void {
       }
       for (const fact of facts) {
         seen.add(fact.kind);
+        if (isRepair(fact)) judgeRepair(truth, fact, statusAtStage(near, record, stage), [fromMs, toMs], where);
         if (fact.kind !== 'leads') continue;
         const won = rounds.find(({ hasWon, term }) => hasWon && term === fact.term);
         assert.equal([won?.candidate, won?.votes], [fact.nodes[0], fact.votes.length], where);
@@ -215,6 +224,11 @@ async function judge(file: ScriptFile, seed: number): Promise<void> {
   judgeTraceReplay(ran);
   judgePage(ran);
   judgeTerminal(ran);
+  const told = ran.events.flatMap(({ node, cluster }) => {
+    const detail = cluster?.kind === 'told' ? cluster.detail : null;
+    return detail?.code === 'entries-deleted' ? `${node} ${detail.first.index} ${detail.last.index}` : [];
+  });
+  assert.equal(told.sort(), ran.truth.deletions.toSorted(), 'each deletion is one event');
 }
 
 const SHORT_EXAMPLES = /^(?:split-vote|figure-8|snapshot-catch-up|membership|even-halves|longest-log)\./;
@@ -252,6 +266,51 @@ test('a former leader has other entries at the indexes that the majority commits
   const text =
     'nodes 3\nlet old = leader\nisolate $old\nas a via $old start put a lost\nas b via $old start put b lost\nwait until leader is not $old\nwait 1500ms\nvia leader put c kept\nwait 1500ms\n';
   return judge(scriptOfText('differs', text, { config: LOCAL_CONFIG }), 1);
+});
+
+for (const seed of [1, 2, 3]) {
+  test(`several logs are repaired after two elections, seed ${seed}`, () => {
+    const text = `nodes 5
+transfer 0
+wait until converged
+partition 0,1 | 2,3,4
+repeat ${seed}
+  try via 0 incr lost
+end
+wait until leader is not 0
+transfer ${seed + 1}
+repeat ${10 * seed}
+  incr kept
+end
+loss * * 0.${seed - 1}
+wait until converged within 20s
+`;
+    return judge(scriptOfText('repairs', text, { config: LOCAL_CONFIG }), seed);
+  });
+}
+
+test('the page of an interrupted snapshot shows the chunk that arrives, and steps over a loop', async () => {
+  const file = EXAMPLES.find(({ path }) => path.endsWith('leader-dies-during-snapshot.chaos'));
+  const projector = new TraceProjector();
+  for (const event of file === undefined ? [] : (await run(file, 1)).events) projector.show(event);
+  const moments = new Moments(projector.end().recording().recording);
+  const said = moments.steps.map(at => activityAt(moments, at));
+  const part = moments.steps[said.findIndex(text => /n2 has received .* of the snapshot of n0/.test(text))] ?? 0;
+  assert.ok(arrowsOf(moments, part).some(({ from, label, isLost }) => from === 0 && label === 'snapshot' && !isLost));
+  assert.ok(said.filter(text => text.includes('incr counter')).length <= 16, said.join('\n'));
+  assert.match(said.join('\n'), /killed[\s\S]*n2 installs the snapshot of n1/);
+});
+
+test('the lab lists the stages of a repair', async () => {
+  const script = 'transfer 0\nwait 200ms\nisolate 0\nas a via 0 start put a lost\nwait 3s\nput a kept\nheal\nwait 2s';
+  const session = sessionOf({ nodes: 3, seed: 1, script });
+  try {
+    await session.replay([], 8_000, () => false);
+    const told = session.factLog.since(0).map(({ fact }) => fact.kind);
+    assert.equal(told.slice(told.indexOf('conflict') - 1).slice(0, 4), ['offered', 'conflict', 'deleted', 'caught-up']);
+  } finally {
+    session.end();
+  }
 });
 
 test('a round keeps its voters if a node joins before the replay', async () => {
@@ -329,6 +388,11 @@ test('the runs have had each role, each kind of stage, and each kind of count', 
     'stepped-down',
     'compacted',
     'snapshot-accepted',
+    'offered',
+    'append-rejected',
+    'conflict',
+    'deleted',
+    'caught-up',
   ];
   const counts = [
     'copies',

@@ -135,7 +135,9 @@ export class TimeLine {
   }
 
   #stageMoment(before: Dated, stage: StageAt, atMs: number, statusAtMs: number): Dated {
-    const { tour, lesson = null, replicas = null } = before;
+    const { tour, lesson = null } = before;
+    // Later moments with the same status may have values that were read after the stage.
+    const { replicas = null } = this.#moments.find(one => one.statusAtMs === before.statusAtMs) ?? before;
     const later = (): Dated | undefined =>
       this.#moments.findLast(one => one.stage === undefined && one.statusAtMs <= statusAtMs + REPORTED_MS);
     return {

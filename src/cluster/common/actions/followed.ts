@@ -10,7 +10,7 @@ import type { Answer, Fact, FollowedMessage } from '../reasons/fact.ts';
 export type Subject =
   /** `origin` is the node that got the command. `command` is the beginning of the command, one character for each byte. */
   | { readonly kind: 'write' | 'read'; readonly origin: number; readonly command: string }
-  | { readonly kind: 'election' };
+  | { readonly kind: 'election' | 'repair' };
 
 export interface Milestone {
   readonly name: string;
@@ -61,7 +61,7 @@ export interface Followed {
   readonly messages: readonly FollowedMessage[];
   /** Whether the cluster sent too many messages to record them all. */
   readonly isIncomplete: boolean;
-  /** Null for a read and for an election. */
+  /** Null unless a write is followed. */
   readonly write: WriteProgress | null;
   /** Why the write waits, or what has committed it, in the words of the steps. */
   readonly standing: string;

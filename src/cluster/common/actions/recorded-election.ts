@@ -8,14 +8,14 @@
 import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { RefusalReason } from '../../../store/raft/types/decision.ts';
 import type { Role } from '../../../store/raft/types/ready.ts';
-import type { Decided, Fact, FollowedMessage, LossCause } from '../reasons/fact.ts';
+import { type Decided, type Fact, type FollowedMessage, isRepair, type LossCause } from '../reasons/fact.ts';
 
 export interface RecordedMessage extends FollowedMessage {
   readonly cause?: LossCause;
 }
 
-/** `election` ends with the next winner. `lesson` goes on until it is replaced, and also has snapshots and learners. */
-export type RecordingKind = 'election' | 'lesson';
+/** `election` ends with the next winner. `fault` also has repairs of logs. `lesson` also has learners, and goes on until it is replaced. */
+export type RecordingKind = 'election' | 'fault' | 'lesson';
 
 export interface NodeRole {
   readonly node: number;
@@ -74,7 +74,7 @@ export type Episode = {
       readonly campaigns: Round;
       readonly otherFailures: number;
     }
-  /** Something outside a round, such as the transfer of a snapshot. `nodes` are the roles afterwards. */
+  /** Something outside a round, such as a step in the repair of a log. `nodes` are the roles afterwards. */
   | { readonly kind: 'moment'; readonly nodes: readonly NodeRole[]; readonly fact: Fact }
 );
 
@@ -97,5 +97,7 @@ export const isWon = (episode: Episode): boolean =>
   episode.kind === 'round' && episode.campaigns.some(({ hasWon }) => hasWon);
 
 export const isFailed = (episode: Episode): boolean => episode.kind === 'round' && !isWon(episode);
+
+export const isRepairStep = (episode: Episode): boolean => episode.kind === 'moment' && isRepair(episode.fact);
 
 export const hasArrived = ({ fate }: FollowedMessage): boolean => fate === 'arrived';

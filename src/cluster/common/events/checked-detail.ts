@@ -16,6 +16,7 @@ const nodes: Check = value => Array.isArray(value) && value.every(number);
 const numbersByName: Check = value =>
   typeof value === 'object' && value !== null && Object.values(value).every(number);
 const textOrNull: Check = value => value === null || text(value);
+const entry: Check = value => ['index', 'term'].every(name => number(Object(value)[name]));
 const optional =
   (check: Check): Check =>
   value =>
@@ -34,6 +35,8 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
   leader: { term: number },
   'step-down': { term: number, reason: stepDownReason },
   voters: { voters: nodes, outgoing: nodes, learners: nodes },
+  'entries-deleted': { first: entry, last: entry },
+  'caught-up': { entries: number, index: number },
   started: {},
   killed: {},
   paused: {},
@@ -70,8 +73,6 @@ function checksFor(raw: unknown, field: string, table: Readonly<Record<string, C
     : null;
 }
 
-const entry: Check = value => ['index', 'term'].every(name => number(Object(value)[name]));
-
 const REFUSALS: Readonly<Record<string, Checks>> = {
   'newer-term': { term: number },
   'has-voted': { votedFor: number },
@@ -106,6 +107,12 @@ const REPORTS: {
   'stepped-down': { term: number, reason: value => value !== undefined && stepDownReason(value) },
   'snapshot-sent': { follower: number, index: number },
   'snapshot-accepted': { leader: number, index: number },
+  offered: { leader: number, previous: entry, isEarlier: flag },
+  'append-rejected': { leader: number, previous: entry, ownTerm: value => value === null || number(value) },
+  conflict: { leader: number, own: entry, leadersTerm: number },
+  deleted: { leader: number, first: entry, last: entry },
+  'snapshot-part': { leader: number, receivedBytes: number, totalBytes: number },
+  'caught-up': { leader: number, entries: number, index: number },
   compacted: { index: number },
   members: { voters: nodes, learners: nodes },
 };

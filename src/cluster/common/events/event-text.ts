@@ -4,7 +4,7 @@
  * @module
  */
 
-import { grouped } from '../../../base/text/count.ts';
+import { count, grouped } from '../../../base/text/count.ts';
 import { shorten } from '../../../base/text/shorten.ts';
 import type {
   ClusterEventKind,
@@ -17,7 +17,7 @@ import type {
   Notice,
 } from '../../../contract/status/event-detail.ts';
 import { healthText } from '../../../contract/status/node-health.ts';
-import { stepDownText } from '../reasons/reason-text.ts';
+import { entriesText, sizeText, stepDownText } from '../reasons/reason-text.ts';
 
 type Row<Detail> = readonly [
   kind: ClusterEventKind | ((detail: Detail) => ClusterEventKind),
@@ -101,7 +101,9 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
     ({ to }) =>
       `sends no snapshot to n${to}, because the nodes have different data and no majority shows which is right: stop the node that you distrust, and rebuild it`,
   ],
-  'snapshot-installed': ['snapshot', ({ index }) => `installed a snapshot at index ${index}`],
+  'snapshot-installed': ['snapshot', ({ index, bytes }) => `has installed a snapshot of ${sizeText(bytes)} at index ${index}`],
+  'entries-deleted': ['repair', ({ first, last }) => `deletes ${entriesText(first, last)}`],
+  'caught-up': ['repair', ({ entries }) => `has caught up by ${count(entries, 'entry', 'entries')}`],
   'snapshot-not-made': ['fault', ({ error }) => `could not make a snapshot: ${error}`],
   'snapshot-not-installed': ['fault', ({ error }) => `could not take a snapshot: ${error}`],
   'snapshot-damaged': ['alarm', ({ error }) => error],

@@ -16,7 +16,7 @@ import {
   type Round,
   type StatusExcerpt,
 } from '../actions/recorded-election.ts';
-import type { Fact } from '../reasons/fact.ts';
+import { type Fact, isRepair, repairedBy } from '../reasons/fact.ts';
 import { type History, joinFacts } from './history.ts';
 
 /** A message of an election. `term` is null if the message does not say to which term it belongs. */
@@ -45,16 +45,16 @@ interface Begun {
 
 type Moment = Extract<Episode, { readonly kind: 'moment' }>;
 
-/** The other facts belong to a round. */
+/** The other facts belong to a round or to a repair. */
 const MOMENTS: ReadonlySet<Fact['kind']> = new Set([
   'stepped-down',
   'compacted',
-  'snapshot-sent',
-  'snapshot-accepted',
   'learner-added',
   'promoted',
   'demoted',
 ]);
+
+const MAX_JOINED_DISTANCE = 20;
 
 const newBallot = (): Ballot => ({ requests: [], answers: [], refusals: [], votes: [], voters: [] });
 
@@ -97,6 +97,8 @@ export class Episodes {
   /** The campaigns of each node, oldest first. */
   readonly #campaigns = new Map<number, Begun[]>();
   #winner: Campaign | undefined;
+  /** The newest moment in the repair of each node. */
+  readonly #repairs = new Map<number, Moment>();
 
   constructor(history: History) {
     this.#history = history;
@@ -105,6 +107,12 @@ export class Episodes {
   /** The newest campaign that has won. */
   get winner(): Campaign | undefined {
     return this.#winner;
+  }
+
+  /** The nodes whose logs are still being repaired; null: no repair has begun. */
+  get unrepaired(): readonly number[] | null {
+    if (this.#repairs.size === 0) return null;
+    return [...this.#repairs].flatMap(([node, { fact }]) => (fact.kind === 'caught-up' ? [] : node));
   }
 
   /** Ends the round of the winner. A node that hears of it later, for example after a partition, has had no part in the election. */
@@ -146,7 +154,7 @@ export class Episodes {
       if (round !== null) show(round, 0);
       failed = [];
     }
-    return this.#items.flatMap(item => ('kind' in item ? item : (shown.get(item) ?? [])));
+    return this.#items.flatMap(item => ('kind' in item ? { ...item } : (shown.get(item) ?? [])));
   }
 
   /** Passes the report on to the history. Reports and messages must come in the order of time. */
@@ -253,10 +261,26 @@ export class Episodes {
     ballot.voters = [...ballot.voters.filter(({ node }) => node !== voter), ...own];
   }
 
+  /** Nodes that take the same step share one moment. The steps of each node keep their order. */
+  #repair(node: number, moment: Moment): void {
+    const own = this.#repairs.get(node);
+    const from = own === undefined ? 0 : this.#items.indexOf(own) + 1;
+    for (const item of this.#items.slice(Math.max(from, this.#items.length - MAX_JOINED_DISTANCE))) {
+      const fact = 'kind' in item ? joinFacts(item.fact, moment.fact) : null;
+      if (fact === null || !('kind' in item)) continue;
+      const nodes = item.nodes.map(role => moment.nodes.find(now => now.node === node && role.node === node) ?? role);
+      this.#repairs.set(node, Object.assign(item, { fact, nodes }));
+      return;
+    }
+    this.#items.push(moment);
+    this.#repairs.set(node, moment);
+  }
+
   #tell(fact: Fact, before: StatusExcerpt | undefined): void {
     const followed = fact.kind === 'follows' ? this.#newest(fact.leader, fact.term) : undefined;
     if (followed !== undefined && fact.kind === 'follows')
       followed.followers = [...new Set([...followed.followers, ...fact.nodes])];
+    if (isRepair(fact)) this.#repair(repairedBy(fact)[0] ?? 0, { kind: 'moment', before, nodes: this.#roles(), fact });
     if (!MOMENTS.has(fact.kind)) return;
     // Of several compactions in a row, only the last one is told.
     const last = this.#items.at(-1);

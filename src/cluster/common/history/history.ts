@@ -38,6 +38,13 @@ const JOINED: ReadonlySet<Fact['kind']> = new Set([
   'vote-refused',
   'follows',
   'compacted',
+  'offered',
+  'append-rejected',
+  'conflict',
+  'deleted',
+  'snapshot-part',
+  'snapshot-accepted',
+  'caught-up',
 ]);
 
 const FRESH: Known = {
@@ -109,6 +116,13 @@ export class History {
       case 'snapshot-accepted':
       case 'compacted':
         this.#set(node, { compacted: report.index });
+        return [{ ...report, nodes }];
+      case 'offered':
+      case 'append-rejected':
+      case 'conflict':
+      case 'deleted':
+      case 'snapshot-part':
+      case 'caught-up':
         return [{ ...report, nodes }];
       case 'members':
         this.#set(node, { members: report });

@@ -27,6 +27,19 @@ export const RULES = {
 
 export const entryText = ({ index, term }: EntryPosition): string => `entry ${index} of term ${term}`;
 
+/** Names a part of a log: `entries 4–5 of term 2`. */
+export function entriesText(first: EntryPosition, last: EntryPosition): string {
+  if (first.index === last.index) return entryText(first);
+  const terms = first.term === last.term ? `term ${first.term}` : `terms ${first.term}–${last.term}`;
+  return `entries ${first.index}–${last.index} of ${terms}`;
+}
+
+/** Formats a size in the units of `bandwidth`: `3.6 MB`. */
+export function sizeText(bytes: number): string {
+  if (bytes >= 999_500) return `${(bytes / 1e6).toFixed(1)} MB`;
+  return bytes >= 1_000 ? `${Math.round(bytes / 1_000)} kB` : `${bytes} bytes`;
+}
+
 /** Whether the voter sends no reply for this reason. */
 export const isSilentRefusal = ({ why }: RefusalReason<number>): boolean =>
   why === 'hears-leader' || why === 'just-started';

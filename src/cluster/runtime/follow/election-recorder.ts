@@ -1,5 +1,5 @@
 /**
- * Records the election that a fault may cause, or what happens between two captions of a lesson. The recorder only listens: it holds no
+ * Records the election or the repair of logs that a fault may cause, or what happens between two captions of a lesson. The recorder only listens: it holds no
  * message back, and asks no node.
  *
  * All frames pass the router during a recording, so a recording ends as soon as the election is decided or is no longer expected.
@@ -15,6 +15,7 @@ import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';
 import {
   type Campaign,
   type Episode,
+  isRepairStep,
   isWon,
   type RecordedElection,
   type RecordedMessage,
@@ -23,6 +24,7 @@ import {
 } from '../../common/actions/recorded-election.ts';
 import { Episodes } from '../../common/history/episodes.ts';
 import { History } from '../../common/history/history.ts';
+import { isRepair, repairedBy } from '../../common/reasons/fact.ts';
 import type { PackedMessage } from '../../router/frame-pack.ts';
 import type { MessageFate, MessageTap } from '../../router/message-tap.ts';
 import { canElect, majorityOf, type ObservedCluster } from './cluster-observer.ts';
@@ -33,9 +35,13 @@ const AWAITED_TIMEOUTS = 3;
 /** Under random loss, a leader can last for some seconds, and its successor can need many rounds. */
 const MIN_AWAITED_MS = 5_000;
 const LEADERLESS_LIMIT_MS = 20_000;
+const REPAIR_LIMIT_MS = 30_000;
 const LESSON_LIMIT_MS = 120_000;
 /** A record keeps only its last episodes, because each takes some seconds to play. */
 const MAX_EPISODES = 12;
+const MAX_REPAIR_STEPS = 16;
+/** A leader finds each returning node with its next heartbeat, so their repairs begin at different times. */
+const REPAIRS_APART_MS = 200;
 
 /** What a message does in an election. `term` is that of the election; null: the message does not tell it. */
 export type Meaning = Pick<RecordedMessage, 'purpose' | 'isPreVote'> & { readonly term: number | null };
@@ -68,6 +74,24 @@ function ofElection(episodes: readonly Episode[]): readonly Episode[] {
   return episodes.slice(0, end).filter(one => one.kind === 'round' || one.fact.kind === 'stepped-down');
 }
 
+/** Adds the finished repairs. The failed rounds of returning nodes do not belong to a repair, but the end of a former leader does. */
+function ofFault(episodes: readonly Episode[], unrepaired: readonly number[]): readonly Episode[] {
+  const isFinished = (one: Episode): boolean =>
+    one.kind === 'moment' && isRepair(one.fact) && repairedBy(one.fact).some(node => !unrepaired.includes(node));
+  const hasRounds = episodes.some(isWon) || !episodes.some(isFinished);
+  const election = ofElection(episodes).filter(({ kind }) => hasRounds || kind === 'moment');
+  return episodes.filter(one => election.includes(one) || isFinished(one));
+}
+
+/** A repair is told from its beginning. */
+function shortened(episodes: readonly Episode[]): readonly Episode[] {
+  const kept = [
+    ...episodes.filter(one => !isRepairStep(one)).slice(-MAX_EPISODES),
+    ...episodes.filter(isRepairStep).slice(0, MAX_REPAIR_STEPS),
+  ];
+  return episodes.filter(one => kept.includes(one));
+}
+
 /** These reports begin no episode, and win no election. */
 const ANSWERS: ReadonlySet<RaftReport['kind']> = new Set(['granted', 'vote-refused', 'counted']);
 
@@ -89,6 +113,7 @@ export class ElectionRecorder {
   /** Until a node is a candidate, the messages of leaders need no look. */
   #hasCandidate = false;
   #startMs = 0;
+  #repairedMs = 0;
   /** When the recorder first saw this winner. */
   #won: { readonly winner: Campaign; readonly atMs: number } | null = null;
   /** Null while nothing is recorded. */
@@ -106,6 +131,7 @@ export class ElectionRecorder {
   /** Call this for each report of a node, also while nothing is recorded. */
   report(node: number, report: RaftReport, atMs: number): void {
     this.#hasCandidate ||= report.kind === 'became' && report.role === 'candidate';
+    if (isRepair(report)) this.#repairedMs = this.#parts.passedMs();
     if (this.#stopListening === null) this.#history.take(node, report);
     else {
       const before = ANSWERS.has(report.kind) ? undefined : excerptOf(this.#parts.status());
@@ -145,11 +171,12 @@ export class ElectionRecorder {
     this.#addUntil(Number.POSITIVE_INFINITY);
     const { voters, quorum, leader } = majorityOf(this.#parts.status());
     const episodes = this.#episodes.list(campaign => this.#kind === 'lesson' && isFiltered(campaign));
+    const ofKind = { lesson: episodes, election: ofElection(episodes), fault: ofFault(episodes, this.#episodes.unrepaired ?? []) };
     return {
       id: this.#id,
       voters: voters.length,
       quorum,
-      episodes: (this.#kind === 'lesson' ? episodes : ofElection(episodes)).slice(-MAX_EPISODES),
+      episodes: shortened(ofKind[this.#kind]),
       hasLeader: leader !== null,
       isOver: this.#stopListening === null,
     };
@@ -197,6 +224,8 @@ export class ElectionRecorder {
     const waitedMs = nowMs - this.#startMs;
     if (this.#kind === 'lesson') return waitedMs >= LESSON_LIMIT_MS;
     const { winner } = this.#episodes;
+    const unrepaired = this.#kind === 'fault' ? this.#episodes.unrepaired : null;
+    const isRepairing = unrepaired !== null && (unrepaired.length > 0 || nowMs - this.#repairedMs < REPAIRS_APART_MS);
     if (winner !== undefined) {
       this.#won ??= { winner, atMs: nowMs };
       const { vote, followers } = winner;
@@ -204,8 +233,10 @@ export class ElectionRecorder {
         vote.answers.some(({ from, fate }) => from === voter && fate !== 'in-flight') &&
         followers.includes(voter);
       const areAllSettled = vote.requests.every(({ to, fate }) => fate === 'lost' || isSettled(to));
-      return areAllSettled || nowMs - this.#won.atMs >= timeouts.electionTimeoutMinMs;
+      return (areAllSettled && !isRepairing) || nowMs - this.#won.atMs >= timeouts.electionTimeoutMinMs;
     }
+    if (isRepairing) return waitedMs >= REPAIR_LIMIT_MS;
+    if (unrepaired !== null && majorityOf(status()).leader !== null) return true;
     const awaitedMs = AWAITED_TIMEOUTS * timeouts.electionTimeoutMaxMs;
     if (waitedMs < awaitedMs) return false;
     const now = status();

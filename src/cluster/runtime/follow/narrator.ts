@@ -1,5 +1,5 @@
 /**
- * Follows the newest command of an operator, or an election. While time runs, the narrator only records. While time stands still,
+ * Follows the newest command of an operator, an election, or the repair of logs. While time runs, the narrator only records. While time stands still,
  * `next` moves the cluster to the next event of what is followed.
  *
  * A step delivers messages that are in flight, without letting time pass. Only if there are none, time passes until the next event.
@@ -7,12 +7,14 @@
  * @module
  */
 import { longestDelayMs } from '../../../contract/link-faults.ts';
+import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import type { KvResult } from '../../common/actions/action.ts';
 import type { Followed, Subject } from '../../common/actions/followed.ts';
 import type { Answer } from '../../common/reasons/fact.ts';
 import { messageName } from '../../common/reasons/step-text.ts';
 import { ControlError } from '../../common/rpc/control-error.ts';
 import type { OperatorRequest } from '../../control/node-protocol.ts';
+import { nodesToRepair } from '../../control/status/needs-repair.ts';
 import type { HeldMessage } from '../../router/held-messages.ts';
 import type { MessageFate } from '../../router/message-tap.ts';
 import type { Router } from '../../router/router.ts';
@@ -22,6 +24,7 @@ import { ElectionRecorder, type ElectionRecorderParts } from './election-recorde
 import { ElectionStory } from './election-story.ts';
 import { type MessageInFlight, Recording } from './message-recording.ts';
 import { ReadStory } from './read-story.ts';
+import { RepairStory } from './repair-story.ts';
 import type { Passage, Story } from './story.ts';
 import { WriteRecord } from './write-record.ts';
 import { WriteStory } from './write-story.ts';
@@ -81,6 +84,12 @@ export class Narrator {
     this.elections = new ElectionRecorder({ ...parts, tap: router.tap, passedMs: () => time.passedMs() });
   }
 
+  /** Call this for each report of a node. */
+  report(node: number, report: RaftReport, atMs: number): void {
+    this.elections.report(node, report, atMs);
+    this.#active?.story?.hear?.(node, report);
+  }
+
   /** Returns the newest record. Also makes the narrator record the commands of the next seconds. */
   watch(): Followed | null {
     this.#watchedUntilMs = this.#parts.now() + WATCHED_MS;
@@ -124,7 +133,7 @@ export class Narrator {
   }
 
   /**
-   * Moves to the next event. Without a command to follow and without a working leader, it follows the election.
+   * Moves to the next event. Without a command to follow, it follows the election, or else the repair of logs.
    *
    * @returns null if there is nothing to follow
    * @throws ControlError `refused` if the speed is set during the step
@@ -135,7 +144,7 @@ export class Narrator {
     return this.#inTurn(async () => {
       if (time.speedChanges !== speedChanges) throw speedWasSet();
       time.stop();
-      const recording = this.#active ?? (await this.#beginElection());
+      const recording = this.#active ?? (await this.#beginWithoutCommand());
       if (recording === null) return null;
       const { stepNumber } = recording;
       await this.#update(recording);
@@ -213,12 +222,16 @@ export class Narrator {
     return isGone ? 'lost' : (FATES[fate] ?? 'lost');
   }
 
-  async #beginElection(): Promise<Recording | null> {
-    if (majorityOf(this.#parts.status()).leader !== null) return null;
-    const recording = this.#begin({ kind: 'election' });
+  async #beginWithoutCommand(): Promise<Recording | null> {
+    const status = this.#parts.status();
+    const { leader } = majorityOf(status);
+    const behind = nodesToRepair(status);
+    if (leader !== null && behind.length === 0) return null;
+    const recording = this.#begin({ kind: leader === null ? 'election' : 'repair' });
     const observer = this.#observer;
     await observer.askUntilIdle(() => ({}));
-    recording.story = new ElectionStory({ ...observer.takeMoment(), answer: null });
+    const moment = { ...observer.takeMoment(), answer: null };
+    recording.story = leader === null ? new ElectionStory(moment) : new RepairStory(leader, behind);
     return recording;
   }
 
@@ -241,7 +254,7 @@ export class Narrator {
     if (recording.isOver) return;
     const lingerMs = recording.isStepped ? STEPPED_LINGER_MS : LINGER_MS;
     const hasLingered = recording.answer !== null && time.passedMs() - this.#answeredAtMs > lingerMs;
-    if (isRunning && (hasLingered || recording.subject.kind === 'election')) this.#end(recording);
+    if (isRunning && (hasLingered || !('command' in recording.subject))) this.#end(recording);
     else this.#pollLater(recording);
   }
 

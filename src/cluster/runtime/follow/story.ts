@@ -1,9 +1,10 @@
 /**
- * A story knows which messages belong to a write, a read or an election, and which facts each step adds.
+ * A story knows which messages belong to a write, a read, an election or a repair, and which facts each step adds.
  *
  * @module
  */
 import type { Observation, ObservationQuery } from '../../../store/node/status/observation.ts';
+import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import type { NodeMessage } from '../../../store/node/wire/messages.ts';
 import type { Decision } from '../../../store/raft/types/decision.ts';
 import type { Milestone, WriteProgress } from '../../common/actions/followed.ts';
@@ -54,6 +55,7 @@ export interface Story {
   queryFor(node: number): ObservationQuery;
   /** Takes a new moment, and all messages that the router has seen so far, in their order. */
   learn(moment: Moment, passages: readonly Passage[]): void;
+  hear?(node: number, report: RaftReport): void;
   /** Returns null if the message does not belong to the story. */
   purposeOf(passage: Passage): MessagePurpose | null;
   /** Whether the message tells its receiver something that the receiver did not know at the previous step. */

@@ -65,7 +65,7 @@ function entries(earlier: NodeView, node: NodeView, now: View): readonly Arrow[]
 const LOST_AT = 0.55;
 const LOST_MS = 1;
 
-/** Returns the messages that were in transit since the previous moment. Of several equal messages, only the last is returned. */
+/** Returns the messages that were in transit since the previous moment. Of several equal messages, it returns the last one that is not lost. */
 function flown(flights: readonly Flight[], at: number, before: View, now: View): readonly Arrow[] {
   const arrows = new Map<string, Arrow>();
   for (const [atMs, tookMs, from, to, name, points, entryCount, moment] of flights) {
@@ -78,7 +78,9 @@ function flown(flights: readonly Flight[], at: number, before: View, now: View):
     const { term = 0 } = now.nodes.find(({ node }) => node === from) ?? {};
     const kind = kindOf(name, entryCount);
     const way = { start: share(before.atMs), end: share(now.atMs) };
-    arrows.set(`${from} ${to} ${name}`, {
+    const key = `${from} ${to} ${name}`;
+    if (isLost && arrows.get(key)?.isLost === false) continue;
+    arrows.set(key, {
       from,
       to,
       text,

@@ -20,6 +20,9 @@ const QUIET_MOMENTS = 12;
 /** Kind of events for commands that only wait. */
 const IDLE_KIND = 'wait';
 const QUIET_MS = 1_000;
+/** A loop is recognised within this many moments. */
+const LOOP_MOMENTS = 16;
+const SHOWN_REPETITIONS = 3;
 
 /** Times are rounded to tenths of a millisecond, so this much tolerance is needed. */
 export const ROUNDED_MS = 0.05;
@@ -144,10 +147,20 @@ export class Moments {
     if (this.#position % KEEP_EVERY === 0) this.#kept[this.#position / KEEP_EVERY] ??= new Map(this.#table);
   }
 
+  /** Whether the moment only repeats a call, apart from its numbers. The first calls of a loop and its last one stay steps. */
+  #isInLoop(at: number): boolean {
+    const formOf = (moment: number): string =>
+      this.notesAt(moment).map(([kind, , text]) => (kind === 'kv' ? text.replace(/\d+/g, '') : '')).join();
+    if (!this.notesAt(at).every(([kind]) => kind === 'kv') || formOf(at) === '') return false;
+    const alike = (direction: number): number =>
+      Array.from({ length: LOOP_MOMENTS }, (_, away) => formOf(at + direction * (away + 1))).filter(form => form === formOf(at)).length;
+    return alike(-1) >= SHOWN_REPETITIONS && alike(1) > 0;
+  }
+
   #isStep(at: number): boolean {
     const notes = this.notesAt(at);
     const [, changes = []] = this.recording.moments[at] ?? [];
-    if (at === 0 || notes.some(([kind]) => kind !== IDLE_KIND)) return true;
+    if (at === 0 || notes.some(([kind]) => kind !== IDLE_KIND)) return !this.#isInLoop(at);
     // Without an event, only a log that grows or commits has a sentence.
     const hasGrown = changes.some(
       (cell, place) => place % 2 === 0 && isRelative(cell) && (changes[place + 1] ?? 0) > 0,

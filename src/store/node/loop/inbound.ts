@@ -41,6 +41,7 @@ type Parts = Pick<
   | 'raft'
   | 'outbox'
   | 'watch'
+  | 'repairs'
   | 'proposals'
   | 'applier'
   | 'snapshots'
@@ -102,7 +103,7 @@ export class Inbound {
   }
 
   readonly #receive = (message: NodeMessage): void => {
-    const { proposer, snapshots, checkpoints, raft, watch, pipeline, logClock } = this.#parts;
+    const { proposer, snapshots, checkpoints, raft, watch, repairs, pipeline, logClock } = this.#parts;
     if (!ROUTINE.has(message.type)) this.nonRoutineCount += 1;
     switch (message.type) {
       case 'Propose':
@@ -156,6 +157,7 @@ export class Inbound {
         checkHistory(this.#parts, message);
         // Drops the message; the leader retries. Otherwise the work that waits for the disk could grow without limit.
         if (message.entries.length > 0 && !pipeline.admit(message.entries)) return;
+        repairs.hear(message);
         watch.heard(message.from === raft.leader);
         this.#core.step(message);
         return;
@@ -163,6 +165,7 @@ export class Inbound {
         checkHeartbeat(this.#parts, message);
         if (message.term < raft.term)
           this.#outdatedHeartbeat = { from: message.from, tick: this.#parts.clock.tick };
+        repairs.hear(message);
         watch.heard(message.from === raft.leader);
         this.#core.step(message);
         return;

@@ -30,6 +30,7 @@ import type { Outcome } from '../requests/outcome.ts';
 import { Resender } from '../resend/resender.ts';
 import { Snapshots } from '../snapshots/snapshots.ts';
 import { DecisionLog } from '../trace/decision-log.ts';
+import { RepairWatch } from '../trace/repair-watch.ts';
 import { Reporter } from '../trace/reporter.ts';
 import { Tracer } from '../trace/tracer.ts';
 import { Proposals } from '../writes/proposals.ts';
@@ -58,6 +59,7 @@ export interface NodeParts extends DriverParts {
   readonly outbox: Outbox;
   readonly tracer: Tracer;
   readonly reporter: Reporter;
+  readonly repairs: RepairWatch;
   readonly watch: ElectionWatch;
   readonly proposals: Proposals;
   readonly reads: ReadService;
@@ -88,7 +90,9 @@ export function assembleParts(
   const { node, raftId, epoch, electionTicks, electionTicksMax, heartbeatTicks, limits } = options;
   const watch = new ElectionWatch(electionTicks, () => environment.random(), electionTicksMax);
   const raft = createRaft(options, given, watch);
-  const reporter = new Reporter(raft, report => environment.report?.(report));
+  const clock = { tick: 0 };
+  const repairs = new RepairWatch({ raft, environment, clock, options });
+  const reporter = new Reporter(raft, repairs, report => environment.report?.(report));
   const decisions = new DecisionLog(epoch, reporter);
   raft.listener = decisions;
   const outbox = new Outbox(node, environment);
@@ -143,6 +147,7 @@ export function assembleParts(
   );
   const roundTrips = new RoundTrips(raft, environment);
   const snapshots = new Snapshots({
+    repairs,
     roundTrips,
     phases,
     checkpoints,
@@ -170,7 +175,6 @@ export function assembleParts(
     roundTrips,
     largeBytes: limits.largeBatchBytes,
   });
-  const clock = { tick: 0 };
   const reads: ReadService = new ReadService({
     clock,
     pipeline,
@@ -217,6 +221,7 @@ export function assembleParts(
     inputs: new InputQueue(limits.mailboxFrames, heartbeatTicks),
     outbox,
     reporter,
+    repairs,
     tracer,
     watch,
     proposals,

@@ -1,7 +1,7 @@
 /**
  * Reports what a picture of the cluster shows about a node: its role, its votes, its members, and where its log begins.
  *
- * Only elections, snapshots and changes of the members cause reports. A write or a read causes none.
+ * Only elections, repairs of the log, snapshots and changes of the members cause reports. A write or a read causes none.
  *
  * @module
  */
@@ -10,6 +10,7 @@ import type { Decision, DecisionOf, ElectionStep } from '../../raft/types/decisi
 import type { RaftId } from '../../raft/types/ids.ts';
 import type { ConfState } from '../../raft/types/snapshot.ts';
 import { nodeOf } from '../peer-id.ts';
+import type { RepairReport, RepairWatch } from './repair-watch.ts';
 
 const REPORTED = [
   'vote-refused',
@@ -30,6 +31,7 @@ export type RaftReport =
   /** The first report after each start. The node is a follower, and its log begins after the entry `compacted`. */
   | { readonly kind: 'started'; readonly term: number; readonly compacted: number }
   | ElectionStep<number>
+  | RepairReport
   | DecisionOf<(typeof REPORTED)[number], number>
   /** The node has deleted the entries up to `index`, because its snapshot covers them. */
   | { readonly kind: 'compacted'; readonly index: number }
@@ -43,11 +45,13 @@ const nodesOf = (ids: readonly RaftId[]): readonly number[] => [...new Set(ids.m
 export class Reporter {
   readonly #raft: Raft;
   readonly #report: (report: RaftReport) => void;
+  readonly #repairs: RepairWatch;
   #firstIndex: number;
   #configuration: ConfState | null = null;
 
-  constructor(raft: Raft, report: (report: RaftReport) => void) {
+  constructor(raft: Raft, repairs: RepairWatch, report: (report: RaftReport) => void) {
     this.#raft = raft;
+    this.#repairs = repairs;
     this.#report = report;
     this.#firstIndex = raft.firstIndex;
     report({ kind: 'started', term: raft.term, compacted: raft.firstIndex - 1 });
@@ -63,10 +67,12 @@ export class Reporter {
   decided(decision: Decision<number>): void {
     if (decision.kind === 'snapshot-accepted') this.#firstIndex = decision.index + 1;
     if (isReported(decision)) this.#report(decision);
+    this.#repairs.decided(decision);
   }
 
   /** Call this at the end of each turn. */
   noticeChanges(): void {
+    this.#repairs.endTurn();
     const { firstIndex, configuration } = this.#raft;
     if (firstIndex !== this.#firstIndex) {
       this.#firstIndex = firstIndex;

@@ -1,0 +1,134 @@
+/** A repaired log is an event, a slow replay and a few steps. Ordinary replication is none of these. */
+import '../helpers/virtual/clock.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Cluster } from '../../src/index.ts';
+import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
+import { LiveScreen } from './live-screen.ts';
+import { ringWords } from './screen-lines.ts';
+
+type Use = (screen: LiveScreen, cluster: Cluster) => Promise<void>;
+
+async function run(cluster: Cluster, ...lines: readonly string[]): Promise<void> {
+  for (const line of lines) assert.is((await cluster.execute(line)).kind, 'done', line);
+}
+
+const writes = (count: number): readonly string[] => Array(count).fill('incr counter');
+
+const withScreen = (nodes: number, use: Use, { columns = 120, rows = 36, snapshotEntries = 50_000 } = {}): Promise<void> =>
+  withVirtualCluster({ nodes, config: { snapshotEntries } }, async cluster => {
+    await run(cluster, 'wait until leader', 'transfer 0', 'put x first', 'wait until converged');
+    await using screen = new LiveScreen(cluster, columns, rows);
+    await screen.shows(/writable/);
+    await use(screen, cluster);
+  });
+
+/** n0 appends a write that no other node gets, and the majority goes on without it. */
+async function diverge(screen: LiveScreen, cluster: Cluster): Promise<void> {
+  await run(cluster, 'filter 0 * AppendEntries');
+  await screen.reply('via 0 set x lost');
+  await run(cluster, 'isolate 0', 'wait until leader is not 0', 'put x won');
+  await sleep(6_000);
+}
+
+const repairs = ({ eventLines }: LiveScreen): readonly string[] =>
+  eventLines
+    .filter(({ kind, detail }) => kind === 'repair' || detail?.code === 'snapshot-installed')
+    .map(({ node, text }) => `n${node} ${text}`);
+
+/** Returns one frame for each stage of the next replay. */
+async function stages(screen: LiveScreen): Promise<readonly string[]> {
+  await screen.until('a replay', () => screen.state.cursor !== null);
+  const frames: string[] = [];
+  for (; screen.state.cursor !== null; await sleep(100))
+    if (screen.state.cursor?.stage?.at === frames.length) frames.push(screen.text());
+  return frames;
+}
+
+/** Returns the cells of a node in the Log panel, without their boxes. */
+const logOf = (frame: string, node: number): string =>
+  new RegExp(`┃│ +n${node} +\\S ([│\\d✕?]+)`).exec(frame)?.[1]?.replaceAll('│', '') ?? frame;
+
+test('after a heal, the replay compares, deletes and fills the log, and the event names the lost write', () =>
+  withScreen(3, async (screen, cluster) => {
+    await diverge(screen, cluster);
+    await run(cluster, 'transfer follower', 'put y 1');
+    await sleep(1_000);
+    screen.run('heal');
+    const frames = await stages(screen);
+    const said = [
+      /offers n0 what follows its entry/,
+      /n0 rejects .* its own entry there is of term|n0 rejects .* does not have/,
+      /goes back in its log/,
+      /The logs differ at entry (\d+)/,
+      /n0 deletes entr.* \(set x lost\)/,
+      /entries arrive, so n0 has the log/,
+    ];
+    assert.is(frames.length, said.length, frames.map(ringWords).join('\n'));
+    for (const [at, sentence] of said.entries()) assert.match(ringWords(frames[at] ?? ''), sentence);
+    const [first = '', , , compared = '', deleted = '', filled = ''] = frames;
+    assert.match(compared, /Log compared: entry \d+/);
+    assert.is(logOf(compared, 0), logOf(first, 0).replaceAll('?', ''));
+    assert.not.match(compared, 'deletes');
+    assert.match(logOf(deleted, 0), /^\d+✕+$/);
+    assert.match(deleted, /n0 +deletes entr/);
+    assert.is(logOf(filled, 0), logOf(filled, 1));
+    assert.match(repairs(screen).join('\n'), /^n0 deletes entr\w+ [\d–]+ of term \d \(set x lost\)$/);
+  }));
+
+test('while time stands still, the full stop follows the repair in a few steps', () =>
+  withScreen(5, async (screen, cluster) => {
+    await diverge(screen, cluster);
+    await screen.reply('speed 0');
+    await screen.reply('heal');
+    await screen.shows(/TIME STANDS STILL/);
+    for (let presses = 0; !screen.text().includes('That was the last step'); presses++) {
+      assert.ok(presses < 8, screen.text());
+      screen.press('.');
+      await screen.untilAnswered();
+    }
+    const steps = screen.eventLines.filter(({ kind }) => kind === 'step').map(({ text }) => text);
+    assert.match(steps.join('\n'), /offers n0[\s\S]*n0 deletes entr[\s\S]*n0 has the log/);
+    assert.match(screen.text(), /repair +✓ entries offered +✓ caught up/);
+  }));
+
+for (const [fault, end] of [
+  ['isolate 2', 'heal'],
+  ['kill 2', 'revive 2'],
+  ['pause 2', 'resume 2'],
+  ['filter 0 2 AppendEntries', 'heal'],
+] as const) {
+  test(`a node that was away after "${fault}" shows its distance, and catches up in one event`, () =>
+    withScreen(
+      10,
+      async (screen, cluster) => {
+        await run(cluster, fault, ...writes(34));
+        await screen.shows(/n2 −34/);
+        await sleep(1_000);
+        screen.run(end);
+        assert.match(ringWords((await stages(screen)).at(-1) ?? ''), /34 entries arrive, so n2 has the log/);
+        assert.equal(repairs(screen), ['n2 has caught up by 34 entries']);
+      },
+      { columns: 80, rows: 24 },
+    ));
+}
+
+test('a label shows how much of a snapshot has arrived, and the event has its size', () =>
+  withScreen(3, async (screen, cluster) => {
+    await run(cluster, 'kill 2', 'setrange large 3600000 x', ...writes(60), 'snapshot 0', 'bandwidth 0 2 1MB/s');
+    screen.run('revive 2');
+    await screen.shows(/snapshot [1-9]\d%/);
+    const story = (await stages(screen)).map(ringWords).join('\n');
+    assert.match(story, /sends a snapshot[\s\S]*has received .* which has 3.6 MB[\s\S]*installs the snapshot/);
+    assert.match(repairs(screen).join('\n'), /^n2 has installed a snapshot of 3.6 MB at index \d+$/);
+  }, { snapshotEntries: 20 }));
+
+test('writes, lost messages and a new leader make no such event', () =>
+  withScreen(5, async (screen, cluster) => {
+    await run(cluster, ...writes(100), 'wait until converged', 'transfer 1', 'loss * * 0.1', ...writes(200));
+    await sleep(1_000);
+    assert.equal(repairs(screen), []);
+  }));
+
+test.run();
