@@ -33,23 +33,17 @@ const PANEL_NOTES: Readonly<Record<PanelId, string>> = {
 };
 
 /** The tables of keystrokes. Each caption says where its keys work, and what they act on. */
-const KEY_TABLES: readonly (readonly [caption: string, scope: KeyScope])[] = [
+const KEY_TABLES: readonly (readonly [caption: string, ...scopes: KeyScope[]])[] = [
   ['Everywhere', 'panels'],
   ['Nodes, Log and Roles panels: the selected node', 'nodes'],
   ['Links panel: the selected link', 'links'],
-  ['Events panel', 'events'],
+  ['Events and Messages panels', 'events', 'messages'],
   ['Keys panel', 'store'],
   ['Session panel: the running script', 'session'],
-  ['Messages panel', 'messages'],
   ['Clients panel: the selected client', 'clients'],
-  ['During a slow replay, while Nodes has the focus', 'election-nodes'],
   ['While time stands still', 'stopped'],
-  ['Away from the present: in a slow replay, a frozen view, the past or a trace', 'replay'],
-  ['After `[` or `{`, and in a trace', 'browsing'],
-  ['Away from the present, while Nodes has the focus', 'replay-nodes'],
-  ['Away from the present of a running cluster', 'past'],
-  ['During the tour', 'tour'],
-  ['During a script from the menu', 'lesson'],
+  ['In the past', 'past'],
+  ['During the tour or a lesson', 'guided'],
 ];
 
 function cell(text: string): string {
@@ -75,10 +69,10 @@ function keystrokeTable(caption: string, keystrokes: typeof PROMPT_KEYS): string
 }
 
 function keystrokeTables(): string {
-  const tables = KEY_TABLES.map(([caption, scope]) =>
+  const tables = KEY_TABLES.map(([caption, ...scopes]) =>
     keystrokeTable(
       caption,
-      bindingsOf(scope).map(binding => ({ keys: shownKeys(binding), summary: binding.summary })),
+      scopes.flatMap(bindingsOf).map(binding => ({ keys: shownKeys(binding), summary: binding.summary })),
     ),
   );
   return [...tables, keystrokeTable('On the command line', PROMPT_KEYS)].join('\n\n');
@@ -177,7 +171,7 @@ Between two steps, you can interfere:
 - \`x\` kills the selected node, and \`K\` kills the leader.
 - Any other fault works too, such as \`:isolate 2\`. Messages that are already in flight still arrive.
 
-To follow a read, type \`:get price\` instead. To follow an election, press \`P\`, then \`K\`, then \`.\`.
+To follow a read, type \`:get price\` instead. To follow an election, press \`P\`, then \`K\`, then \`.\`. To follow [a repair](#the-repair-of-a-log), press \`P\`, then \`H\`, then \`.\`.
 
 Three experiments show why Raft has its rules. Start each with \`raftkv-tui --nodes 3\`. Here n0 is the leader:
 
@@ -195,15 +189,29 @@ Steps work only if all nodes run on one machine.
 
 ### While time runs
 
-After you type a write, the Nodes panel replays its messages in slow motion, and says \`replay\` in its corner. The other panels stay in the present.
+After you type a write, the Nodes panel replays its messages in slow motion, and says \`replay\` in its corner. A node shows the new value when it has applied it. The other panels stay in the present.
 
 If your key or your typed fault causes an election, the screen [goes back in time](#go-back-in-time) and replays it slowly: the timeout, the pre-vote, the votes, and the first heartbeat. All panels show the same stage, so none gives the winner away. \`3/6 votes\` means that a candidate has three votes and needs six. A lost message ends at a \`✕\`.
 
-\`P\` pauses the replay of an election, while the cluster keeps running. \`←\` and \`→\` step through it. After its end, \`←\` leads back into it, and so does a \`P\` within two seconds. For [your own nodes](../learn/own-node.md), the ring replaces the tables during a replay, and shows only what their messages prove.
+After the end of a replay, \`←\` leads back into it, and so does a \`P\` within two seconds. For [your own nodes](../learn/own-node.md), the ring replaces the tables during a replay, and shows only what their messages prove.
 
 Of several failed rounds, the replay shows the one that came furthest, and counts the others. It shows no election that begins more than 5 seconds, or three election timeouts, after your fault. Replays need all nodes on one machine.
 
 \`%\` slows the cluster down, so that the Nodes panel shows each message as it travels. \`*\` speeds it up again.
+
+### The repair of a log
+
+A node that returns after a fault gets the leader's log. Meanwhile its label shows how many entries it lacks (\`340 behind\`, \`−340\`), or how much of a snapshot has arrived (\`45%\`). The Events panel names the result:
+
+\`\`\`
+n0  deletes entries 4–5 of term 2 (set x lost)
+n2  has caught up by 340 entries
+n2  has installed a snapshot of 3.6 MB at index 912
+\`\`\`
+
+The brackets name the writes that you have typed. A lost message that the leader sends again makes no event.
+
+If your key or your typed fault causes a repair that ends within 30 seconds, the screen replays it: the leader offers entries, the follower rejects them, the leader goes back, the follower deletes its tail, and the entries arrive. A stage appears only if it has happened. For example, the first offer of a new leader often fits. The Log panel points at the compared entry, and marks deleted entries with \`✕\`.
 
 ### The fate of a write
 
@@ -283,7 +291,7 @@ expect value of x is 1
 
 Start \`raftkv-tui\` in the same folder, and press \`T\`. Your scripts are at the end of the menu. The first comment is the introduction, and each \`say\` is a caption. Without \`say\`, the comments are the captions. A comment below the last command is the conclusion. A caption fills in each \`$NAME\` that \`let\` has set.
 
-A script from the menu gets a new cluster, and stops time at each text until you press Enter. Before a text, the Nodes panel [replays](#while-time-runs) what has happened since the previous one: elections, transfers of snapshots, and learners. Enter skips that replay. So put a \`wait until\` or an \`expect\` between a fault and the caption that explains its effect. The screen hides the lines of the script, unless you press \`8\`.
+A script from the menu gets a new cluster, and stops time at each text until you press Enter. Before a text, the Nodes panel [replays](#while-time-runs) what has happened since the previous one: elections, repairs of logs, and learners. Enter skips that replay. So put a \`wait until\` or an \`expect\` between a fault and the caption that explains its effect. The screen hides the lines of the script, unless you press \`8\`.
 
 \`:run\`, \`--script\` and traces show the same texts, but never wait.
 
@@ -291,17 +299,11 @@ While a lesson waits, disks and clients keep real time. So a script does not sto
 
 ## Go back in time
 
-The screen has one time cursor. The header and the panels show the moment at the cursor, and the header says how far back that is. The cluster keeps running.
+The screen has one time cursor, and shows nothing from after it. The cluster keeps running. \`[\` moves the cursor back, and \`f\` holds it at this moment. So does a wrong reply that the checker finds. A [slow replay](#while-time-runs) and a trace use the same cursor.
 
-| the header says | the cursor has moved because |
-|---|---|
-| \`PAST\` | You have pressed \`[\` or \`{\`. The past reaches ten minutes back, and has the stages of each replayed election. |
-| \`FROZEN\` | You have pressed \`f\`, or the checker has found a wrong reply. |
-| \`REPLAY\` | An election is [being replayed](#while-time-runs), or the screen plays a trace. |
+The header then says \`PAST\`, how far back the cursor is, and whether it plays. [The same keys](#in-the-past) work in each case: \`P\` pauses and plays, and \`[\`, \`]\` or the arrows step. Escape returns to the present. A command or a fault returns first, and then acts.
 
-The same keys work in each case: \`P\` or Space pauses and plays, and \`[\`, \`]\` or the arrows step. Escape returns to the present. A command or a fault returns first, and then acts.
-
-The Keys, Clients and Session panels have no past. They are dimmed, and say that they show the present.
+The past reaches ten minutes back. It has the stages of each replay, and the first twelve keys. The Clients and Session panels, and the keys in the view with tables, have no past. They are dimmed, and say that they show the present.
 
 \`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay opens at the first leader. The Nodes panel says what the nodes have just reported, such as a vote. A replay lacks keys, throughput, latency and election timers. A trace from \`raftkv sim\` also lacks link faults. A trace of 0.14.0 or older does not say who is a candidate, or which votes have arrived. Several runs in one file play one after the other.
 

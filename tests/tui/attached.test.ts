@@ -114,7 +114,7 @@ inLongForm(check)('a violation freezes the view, ends the load and shows the pro
   const title = /Not linearizable: seen after [^;]+ operations; the view is frozen/;
   const screen = await terminal.waitFor('the violation', text => title.test(text), 60_000);
   assert.match(screen, ' NOT LINEARIZABLE ');
-  assert.match(screen, /FROZEN \d+s ago$/m, screen);
+  assert.match(screen, /PAST .*\d+s ago, paused$/m, screen);
   assert.match(screen, /key ~live:\S+/);
   assert.match(screen, /client \d+ (at node \d+ )?called (get|put)/);
   terminal.press('Escape');

@@ -91,7 +91,7 @@ test('all panels show the stage of a replay, while the cluster runs at full spee
     screen.press('P');
     await cluster.execute('put a new');
     const { leader, speed } = await cluster.status();
-    const first = await screen.shows(/REPLAY 3s ago[\s\S]*Keys now, not in the past[\s\S]*a +new/);
+    const first = await screen.shows(/PAST 3s ago[\s\S]*Keys on each[\s\S]*a +old/);
     assert.is(speed, 1);
     assert.match(first, `term ${term} │  NO LEADER`);
     assert.not.match(first, new RegExp(`★|term ${term + 1}`));
@@ -111,7 +111,7 @@ test('a P that just misses the end of a replay pauses that replay, and a later o
     await watched(screen);
     await sleep(1_000);
     screen.press('P');
-    assert.match(screen.text(), /REPLAY[\s\S]*paused (\d+)\/\1/);
+    assert.match(screen.text(), /PAST[\s\S]*paused (\d+)\/\1/);
     screen.press('space');
     await screen.shows(/LIVE/);
     await sleep(3_000);
@@ -126,7 +126,7 @@ test('the same keys step and play wherever the cursor is, and the past has the s
     const { frames } = await watched(screen);
     await screen.reply('put a 1');
     screen.press('f');
-    await screen.shows(/FROZEN 2s ago/);
+    await screen.shows(/PAST 2s ago, paused/);
     const seen: string[] = [];
     for (let presses = 0; presses < 30; presses++) {
       screen.press('[');
@@ -147,7 +147,7 @@ test('a fault returns to the present, and acts on it', () =>
     screen.press('K');
     await screen.shows(/heard no leader/);
     screen.press('r');
-    assert.not.match(screen.text(), 'REPLAY');
+    assert.not.match(screen.text(), 'PAST');
     await screen.shows(/3\/3 up/);
     screen.press('{');
     screen.press('x');
@@ -161,7 +161,7 @@ test('a replay does not move a cursor that the user has placed', () =>
     screen.press('K');
     screen.press('f');
     await sleep(5_000);
-    assert.match(screen.text(), /FROZEN/);
+    assert.match(screen.text(), /PAST .*paused/);
     screen.press('f');
     assert.match(screen.text(), /2\/3 up.*LIVE/);
   }));
@@ -172,7 +172,7 @@ test('P pauses the replay and not the cluster, and the arrows step through it, a
     assert.match(await screen.shows(/heard no leader/), 'P pause/play  ← → step');
     screen.press('P');
     await sleep(10_000);
-    assert.match(screen.text(), /REPLAY 1\ds ago[\s\S]*paused 1\/\d+[\s\S]*heard no leader/);
+    assert.match(screen.text(), /PAST 1\ds ago[\s\S]*paused 1\/\d+[\s\S]*heard no leader/);
     assert.is((await cluster.status()).speed, 1);
     screen.press('right');
     assert.match(screen.text(), /paused 2\/\d+[\s\S]*would vote/);

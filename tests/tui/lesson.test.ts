@@ -120,12 +120,12 @@ test('a fault starts the replay, the next caption waits for it, and no panel giv
       assert.match(first, `│ n${screen.state.status?.leader} dies.`);
       assert.not.match(first, /Session|Elected|kill/);
       screen.press('enter');
-      await screen.shows(/REPLAY \d+s ago[\s\S]*Slow replay/);
+      await screen.shows(/PAST .*\d+s ago[\s\S]*Slow replay/);
       screen.press('P');
       const frames = [screen.text()];
       for (; screen.state.cursor?.isPlaying === false; screen.press('right')) frames.push(screen.text());
       assert.match(frames.join(), 'votes of a majority');
-      for (const frame of frames) assert.match(frame, /REPLAY[\s\S]*│ n\d dies\./);
+      for (const frame of frames) assert.match(frame, /PAST[\s\S]*│ n\d dies\./);
       await waitsAt(screen, 'Elected.');
       screen.press('left');
       assert.match(screen.text(), /paused[\s\S]*heartbeat/);

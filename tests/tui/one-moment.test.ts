@@ -56,7 +56,7 @@ async function stops(screen: LiveScreen, random: Random): Promise<readonly State
 function assertOneMoment(state: State, states: ReadonlySet<string>): void {
   const text = screenLines({ ...state, view: 'tables' }, CHAOS_LANGUAGE).join('\n');
   const [header = ''] = text.split('\n');
-  assert.match(header, /(?:REPLAY|PAST .*,) \d+s ago/, text);
+  assert.match(header, /PAST .*\d+s ago/, text);
   const rows = [
     ...text.matchAll(/n(\d) +[★●◐◌] (leader|follower|candidate|pre-cand\.) +(\d+) +(?:has \d|\S+) +(\d+) /g),
   ].map(([, node, role = '', term, last]) => ({

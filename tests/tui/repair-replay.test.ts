@@ -77,6 +77,23 @@ test('after a heal, the replay compares, deletes and fills the log, and the even
     assert.match(repairs(screen).join('\n'), /^n0 deletes entr\w+ [\d–]+ of term \d \(set x lost\)$/);
   }));
 
+test('the past shows no later reply and no later value', () =>
+  withScreen(3, async (screen, cluster) => {
+    await run(cluster, 'isolate 2');
+    await screen.shows(/x .*first/);
+    await screen.reply('get x');
+    await sleep(2_000);
+    await run(cluster, 'put x later');
+    await screen.reply('heal');
+    await stages(screen);
+    await screen.shows(/all links are perfect/);
+    while (!/PAST[\s\S]*cut \*⇄2/.test(screen.text()) || screen.text().includes('put x later')) screen.press('[');
+    assert.not.match(screen.text(), /all links are perfect|later/);
+    assert.match(screen.text(), /Keys on each replica[\s\S]*x .*first/);
+    screen.press('escape');
+    assert.match(screen.text(), 'all links are perfect');
+  }));
+
 test('while time stands still, the full stop follows the repair in a few steps', () =>
   withScreen(5, async (screen, cluster) => {
     await diverge(screen, cluster);

@@ -45,7 +45,7 @@ const PROGRAM = programPath('raftkv-tui');
     await shows(new RegExp(`[3-5] of 5 votes in term (?!${term}:)`));
     await shows(/★ n\d .* 4\/5 up/);
     terminal.type('{');
-    await shows(/PAST \d\d:\d\d[\s\S]*esc now/);
+    await shows(/PAST .*ago, paused[\s\S]*esc now/);
     terminal.press('Escape');
     await shows(/SLOW: 0\.05/);
   },

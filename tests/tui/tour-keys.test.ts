@@ -27,7 +27,7 @@ test('a text and an open call stay until a key, and going back shows each page a
     const moves = [
       ['left', question],
       ['page-up', first],
-      ['p', first],
+      ['left', first],
       ['enter', question],
       ['right', second],
     ] as const;
@@ -35,7 +35,7 @@ test('a text and an open call stay until a key, and going back shows each page a
       await pressInTurn(screen, key);
       assert.is(pageOf(screen), page, key);
     }
-    await pressInTurn(screen, 'n', 'enter');
+    await pressInTurn(screen, 'right', 'enter');
     assert.match(screen.text(), 'get tour:balance → ✗ there is no leader');
   }));
 

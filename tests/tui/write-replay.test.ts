@@ -100,4 +100,19 @@ test('at 80×24, the key 3 gives the steps more room', () =>
     }
   }));
 
+test('the ring shows the new value only from the stage that applies it', () =>
+  withVirtualCluster({ nodes: 3 }, async cluster => {
+    await using screen = new LiveScreen(cluster, 120, 36);
+    for (const line of ['wait until converged', 'put a before']) await cluster.execute(line);
+    await screen.shows(/a .*before/);
+    await screen.reply('set a after');
+    const stages = new Set<string>();
+    for (; screen.state.write !== null; await sleep(100)) {
+      const { stage } = screen.state.write;
+      const ring = ringWords(screen.text());
+      if (stage === screen.state.write?.stage) stages.add(`${stage} ${ring.match(/after/g)?.length ?? 0}`);
+    }
+    assert.equal([...stages].filter(one => !one.startsWith('request')), ['append 0', 'acknowledge 0', 'apply 3']);
+  }));
+
 test.run();

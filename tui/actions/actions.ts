@@ -119,10 +119,12 @@ const focusPanel: ActionHandler = (state, key) => {
 
 const goHome: ActionHandler = state => withEffect(state, { kind: 'local', command: { kind: 'home' } });
 
-/** Shows the rest of a long caption, or lets the script continue. After the end of the script, returns to the user's cluster. */
-const continueLesson: ActionHandler = (state, key, around) => {
+/** Shows the rest of a long caption, or lets the tour or the script continue. After the end of the script, returns to the user's cluster. */
+const nextText: ActionHandler = (state, key, around) => {
   const { lesson, lessonScroll } = state;
-  if (isSlowReplay(state)) return withEffect(state, { kind: 'replay', move: 'end' });
+  if (isLookingBack(state)) return withEffect(state, { kind: 'replay', move: 'step-on' });
+  if (state.tour !== null) return withEffect(state, { kind: 'tour', move: 'next' });
+  if (isSlowReplay(state)) return withEffect(state, { kind: 'replay', move: key === 'enter' ? 'end' : 'step-on' });
   if (lesson?.state === 'ended') return goHome(state, key, around);
   if (lesson?.state !== 'reading') return only(state);
   const { lines, hasMore } = lessonPage(lesson, state);
@@ -251,14 +253,10 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
     const node = state.query.node === null ? state.node : null;
     return only(withQuery(state, { ...state.query, node }));
   },
-  'tour-next': state =>
-    withEffect(
-      state,
-      isLookingBack(state) ? { kind: 'replay', move: 'step-on' } : { kind: 'tour', move: 'next' },
-    ),
+  'guided-next': nextText,
   'tour-back': state => withEffect(state, { kind: 'tour', move: 'back' }),
   'tour-auto': state => withEffect(state, { kind: 'tour', move: 'auto' }),
-  'tour-stop': state => withEffect(state, { kind: 'tour', move: 'stop' }),
+  'guided-stop': (state, key, around) => state.tour === null ? goHome(state, key, around) : withEffect(state, { kind: 'tour', move: 'stop' }),
   'tour-yes': state => withEffect(state, { kind: 'tour', move: 'yes' }),
   'tour-no': state => withEffect(state, { kind: 'tour', move: 'no' }),
   'client-break': onClient(client => `${namedClient(client)} break`),
@@ -300,15 +298,12 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'time-step-message': stepMessage,
   'time-drop': dropMessage,
   'time-step-term': stepTerm,
-  'lesson-next': continueLesson,
-  'lesson-stop': goHome,
   'script-pause': state => withEffect(state, { kind: 'script', move: 'pause' }),
   'script-step': state => withEffect(state, { kind: 'script', move: 'step' }),
   'script-stop': state => withEffect(state, { kind: 'script', move: 'stop' }),
   'replay-play': replayMove('play'),
   'replay-freeze': replayMove('freeze'),
-  'replay-stage-on': replayMove('stage-on'),
-  'replay-stage-back': replayMove('stage-back'),
+  'replay-reopen': replayMove('reopen'),
   'replay-event-on': replayMove('event-on'),
   'replay-event-back': replayMove('event-back'),
   'replay-step-on': replayMove('step-on'),

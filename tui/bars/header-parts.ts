@@ -129,18 +129,16 @@ export const headerParts = (view: View, status: ClusterStatus): readonly Row[] =
     part => part.length > 0,
   );
 
-/** Says how far back the cursor is, as in `PAST 12:04:30, 5s ago`. */
-function pastText({ status, present }: State, { atMs, isPlaying, cause }: Cursor): string {
-  const ago = `${duration((present?.status?.atMs ?? 0) - (status?.atMs ?? 0))} ago`;
-  if (cause !== undefined) return ` ${cause === 'freeze' ? 'FROZEN' : 'REPLAY'} ${ago} `;
-  return ` PAST ${clockTime(atMs)}, ${ago}${isPlaying ? ', playing' : ''} `;
-}
+/** From this width, the header has room for the time of day at the cursor. */
+const CLOCK_COLUMNS = 100;
 
-/** Describes the position in a trace, as in `REPLAY 12.340 of 25.400 s ×2`. */
-function replayText({ atMs, endMs, isPlaying, speed }: Cursor): string {
+/** Says where the cursor is and whether it plays: `PAST 5s ago, paused`, or in a trace `PAST 12.340 of 25.400 s, playing ×2`. */
+function pastText({ status, present, columns }: State, { atMs, endMs, isLive, isPlaying, speed }: Cursor): string {
   const seconds = (ms: number): string => (ms / 1000).toFixed(3);
+  const ago = `${duration((present?.status?.atMs ?? 0) - (status?.atMs ?? 0))} ago`;
+  const live = columns < CLOCK_COLUMNS ? ago : `${clockTime(atMs)}, ${ago}`;
   const pace = speed === 1 ? '' : ` ×${speed < 1 ? `1/${1 / speed}` : speed}`;
-  return ` REPLAY ${seconds(atMs)} of ${seconds(endMs)} s${pace}${isPlaying ? ' playing' : ''} `;
+  return ` PAST ${isLive === true ? live : `${seconds(atMs)} of ${seconds(endMs)} s`}, ${isPlaying ? 'playing' : 'paused'}${pace} `;
 }
 
 function runningMode({ state, theme }: View): Span {
@@ -155,7 +153,7 @@ function runningMode({ state, theme }: View): Span {
 export function headerMode(view: View): Span {
   const { cursor, phase, mode } = view.state;
   if (cursor !== null)
-    return inverse(cursor.isLive === true ? pastText(view.state, cursor) : replayText(cursor), 'accent');
+    return inverse(pastText(view.state, cursor), 'accent');
   if (mode.kind === 'offer') return span('not connected ', 'dim');
   switch (phase.kind) {
     case 'starting':

@@ -69,8 +69,9 @@ const FIRST_HINTS: readonly Hint[] = [
 
 const OF_SLOW_REPLAY: readonly ActionName[] = [
   'replay-play',
-  'replay-stage-on',
-  'replay-stage-back',
+  'replay-step-back',
+  'replay-step-on',
+  'replay-reopen',
   'replay-end',
 ];
 const FATE_HINT: Hint = ['L', 'fate of your write', 'L'];

@@ -3,11 +3,12 @@ import { ThemeContext, useAppState, useTheme } from '../hooks/use-app-state.ts';
 import { usePanel } from '../hooks/use-panel.ts';
 import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.ts';
 import { type Span, span } from '../pictures/rows.ts';
+import { isOverview } from '../state/overview.ts';
 import { digitOf, PANEL_TITLES, type PanelId } from '../state/state.ts';
 import type { Theme } from '../theme/theme.ts';
 import { Frame } from './frame.tsx';
 
-/** Panels whose content is not recorded. They show the present while the other panels show the past. */
+/** Panels whose content is not recorded. They show the present while the other panels show the past. The overview has recorded keys. */
 const ALWAYS_PRESENT: readonly PanelId[] = ['store', 'clients', 'session'];
 
 const dimmedThemes = new WeakMap<Theme, Theme>();
@@ -34,11 +35,12 @@ interface PanelProps {
 /** The frame of a panel, with its title and the digit that focuses it. */
 export function Panel({ about = '', chosen = '', note, children }: PropsWithChildren<PanelProps>) {
   const { id, width, height } = usePanel();
-  const { focus, mode, present } = useAppState();
+  const state = useAppState();
+  const { focus, mode, present } = state;
   // In all other modes, the prompt or a window receives the keys.
   const isFocused = focus === id && (mode.kind === 'panels' || mode.kind === 'filter');
   const theme = useTheme();
-  const lacksPast = present !== null && ALWAYS_PRESENT.includes(id);
+  const lacksPast = present !== null && ALWAYS_PRESENT.includes(id) && !(id === 'store' && isOverview(state));
   const title = [
     span(PANEL_TITLES[id], isFocused ? 'key' : 'bold'),
     lacksPast ? span(' now, not in the past', 'warning') : span(about && ` ${about}`, 'dim'),

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PanelId } from '../state/state.ts';
+import type { PanelId, State } from '../state/state.ts';
 import type { ReplayMove } from '../state/step.ts';
 
 export type ActionName =
@@ -54,10 +54,10 @@ export type ActionName =
   | 'copy'
   | 'filter-kind'
   | 'filter-node'
-  | 'tour-next'
+  | 'guided-next'
   | 'tour-back'
   | 'tour-auto'
-  | 'tour-stop'
+  | 'guided-stop'
   | 'tour-yes'
   | 'tour-no'
   | 'watch'
@@ -80,8 +80,6 @@ export type ActionName =
   | 'time-step-message'
   | 'time-drop'
   | 'time-step-term'
-  | 'lesson-next'
-  | 'lesson-stop'
   | 'script-pause'
   | 'script-step'
   | 'script-stop'
@@ -92,16 +90,9 @@ export type ActionName =
 /** Where a key is valid: in all panels, in some panels, or in the windows over them. */
 export type KeyScope =
   | 'asked'
-  | 'tour'
-  | 'lesson'
-  | 'election'
-  | 'election-nodes'
-  | 'after-election'
+  | 'guided'
+  | 'after-replay'
   | 'after-tour'
-  | 'past-tour'
-  | 'replay'
-  | 'replay-nodes'
-  | 'browsing'
   | 'past'
   | 'stopped'
   | 'panels'
@@ -110,10 +101,16 @@ export type KeyScope =
   | 'confirm'
   | 'confirm-attached';
 
+/** The parts of the state that determine which keys are valid. */
+export type KeyContext = Pick<State, 'mode' | 'focus' | 'cursor' | 'tour'> &
+  Partial<Pick<State, 'isAfterTour' | 'jobs' | 'facts' | 'lesson' | 'status' | 'lastReplay' | 'view'>>;
+
 export interface KeyBinding {
   /** Key names as the input decoder returns them. */
   readonly keys: readonly string[];
   readonly scopes: readonly KeyScope[];
+  /** A further condition within these scopes. */
+  readonly when?: (context: KeyContext) => boolean;
   readonly action: ActionName;
   readonly summary: string;
   /** Word in the bottom line. Keys without this word are not shown there. */

@@ -5,13 +5,13 @@
  * @module
  */
 
-import { type Cursor, isSlowReplay } from '../state/cursor.ts';
+import { isLookingBack, isRecorded } from '../state/cursor.ts';
 import { willStandStill } from '../state/expected-speed.ts';
 import { isGuided } from '../state/guided.ts';
-import type { PanelId, State } from '../state/state.ts';
+import type { PanelId } from '../state/state.ts';
 import { ACTIVITY_KEYS } from './activity-keys.ts';
 import { CLIENT_KEYS } from './client-keys.ts';
-import type { ActionName, KeyBinding, KeyScope } from './key-binding.ts';
+import type { ActionName, KeyBinding, KeyContext, KeyScope } from './key-binding.ts';
 import { TIME_KEYS } from './time-keys.ts';
 
 export type { ActionName, KeyBinding, KeyScope } from './key-binding.ts';
@@ -112,14 +112,14 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['e'],
     scopes: ['events'],
     action: 'filter-kind',
-    summary: 'switch between all, elections, faults, commands and trouble',
+    summary: 'show all events, or only elections, faults, commands or trouble',
     footer: 'kind',
   },
   {
     keys: ['o'],
     scopes: ['events'],
     action: 'filter-node',
-    summary: 'show only the selected node, or all',
+    summary: 'show only the events of the selected node, or all',
     footer: 'only node',
   },
   { keys: ['up', 'k'], scopes: ['panels', 'overlay'], action: 'up', summary: 'up', shown: '↑ k' },
@@ -315,52 +315,24 @@ export const CHANGING_ACTIONS: readonly ActionName[] = [
   'clients-heal',
 ];
 
-/** The parts of the state that determine which keys are valid. */
-export type KeyContext = Pick<State, 'mode' | 'focus' | 'cursor' | 'tour'> &
-  Partial<Pick<State, 'isAfterTour' | 'jobs' | 'facts' | 'lesson' | 'status' | 'lastReplay' | 'view'>>;
-
 /** Returns the key that confirms the current question. Ordinary typing must not confirm a change of an attached cluster. */
 export const yesKey = ({ mode, facts }: KeyContext): 'y' | 'ctrl-y' =>
   facts?.isAttached === true && mode.kind === 'confirm' && mode.effect !== 'quit' ? 'ctrl-y' : 'y';
 
-/** The other panels need the arrows for their selection. */
-function electionScopes(context: KeyContext): readonly KeyScope[] {
-  const { focus, lastReplay, view } = context;
-  if (isSlowReplay(context)) return focus === 'nodes' ? ['election', 'election-nodes'] : ['election'];
-  return focus === 'nodes' && view === 'overview' && lastReplay != null ? ['after-election'] : [];
-}
-
-/** The same keys move the cursor wherever it is. Keys that also act on the cluster move it only if the user has chosen the moment. */
-function cursorScopes(context: KeyContext, { isLive, cause }: Cursor): readonly KeyScope[] {
-  const { focus } = context;
-  // Keys that act on nodes have no effect in a trace.
-  const ofPanel = isLive === true || !isNodePanel(focus) ? [focus] : [];
-  return [
-    ...(isGuided(context) ? (['past-tour'] as const) : []),
-    ...(cause === 'slow-replay' ? electionScopes(context) : []),
-    ...(isLive === true ? (['past'] as const) : []),
-    ...(focus === 'nodes' ? (['replay-nodes'] as const) : []),
-    ...(cause === undefined
-      ? (['replay', 'browsing', ...ofPanel] as const)
-      : ([...ofPanel, 'replay'] as const)),
-    'panels',
-  ];
-}
-
 function scopesOf(context: KeyContext): readonly KeyScope[] {
-  const { mode, focus, tour, lesson, cursor, status, isAfterTour, jobs = [] } = context;
+  const { mode, focus, tour, cursor, status, isAfterTour, lastReplay, view, jobs = [] } = context;
+  const only = (scope: KeyScope, applies: boolean): readonly KeyScope[] => (applies ? [scope] : []);
   switch (mode.kind) {
     case 'panels':
-      if (cursor !== null && !(isGuided(context) && isSlowReplay(context)))
-        return cursorScopes(context, cursor);
       return [
-        ...(tour?.state === 'asking' ? (['asked'] as const) : []),
-        ...(tour === null ? [] : (['tour'] as const)),
-        ...electionScopes(context),
-        ...(lesson?.isGuided === true ? (['lesson'] as const) : []),
-        ...(isAfterTour === true ? (['after-tour'] as const) : []),
-        ...(status != null && willStandStill(status, jobs) ? (['stopped'] as const) : []),
-        focus,
+        ...only('asked', tour?.state === 'asking' && !isLookingBack(context)),
+        ...only('after-replay', cursor === null && lastReplay != null && focus === 'nodes' && view === 'overview'),
+        ...only('guided', isGuided(context)),
+        ...only('past', cursor !== null),
+        ...only('after-tour', isAfterTour === true),
+        ...only('stopped', cursor === null && status != null && willStandStill(status, jobs)),
+        // Keys that act on nodes have no effect in a trace.
+        ...only(focus, !isRecorded(context) || !isNodePanel(focus)),
         'panels',
       ];
     case 'help':
@@ -384,7 +356,7 @@ function scopesOf(context: KeyContext): readonly KeyScope[] {
  */
 export function bindingOf(name: string, context: KeyContext): KeyBinding | null {
   for (const scope of scopesOf(context)) {
-    const found = KEYS.find(binding => binding.scopes.includes(scope) && binding.keys.includes(name));
+    const found = KEYS.find(({ scopes, keys, when }) => scopes.includes(scope) && keys.includes(name) && when?.(context) !== false);
     if (found !== undefined) return found;
   }
   return null;

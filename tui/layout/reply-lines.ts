@@ -90,9 +90,9 @@ function callsOf({ line, ranLine }: Toast, lines: readonly ReplyLine[]): readonl
   return line === ranLine ? alike : alike.filter(({ call }) => call && replyHeading(call) === line);
 }
 
-/** Returns the long jobs that have no line as a waiting call. */
+/** Returns the long jobs that have no line as a waiting call. Their progress belongs to the present. */
 export function jobsWithoutCall(state: State): readonly Job[] {
-  const jobs = shownJobs(state);
+  const jobs = isLookingBack(state) ? [] : shownJobs(state);
   const waiting = jobs.length === 0 ? [] : callLines(state).filter(({ kind }) => kind === 'waiting');
   return jobs.filter(job => !job.isKeyCommand || !waiting.some(({ line }) => hasCommand(job.line, line)));
 }
@@ -111,9 +111,16 @@ function withRoomForLabels(
 const rowsOf = (lines: readonly ReplyLine[]): number =>
   lines.reduce((sum, { more = [] }) => sum + 1 + more.length, 0);
 
+/** The past has no reply that came later. */
+function shownToast({ toast, present, events }: State): Toast | null {
+  if (present === null || toast?.lineId === undefined) return toast;
+  return events.lines.some(({ id, outcome }) => id === toast.lineId && outcome !== null) ? toast : null;
+}
+
 export function replyLines(state: State): readonly ReplyLine[] {
-  const { columns, rows, toast } = state;
-  const lines = [...callLines(state)];
+  const { columns, rows } = state;
+  const toast = shownToast(state);
+  const lines = [...callLines({ ...state, toast })];
   if (toast !== null) {
     // These lines succeed whatever becomes of their call.
     const hidesOutcome = toast.kind === 'good' && /^(?:try|(?:as \S+ )?(?:via \S+ )?start) /.test(toast.line);

@@ -57,11 +57,8 @@ interface Entry {
 
 /** Returns the relevance of a section: 0 for the tour or recording, 1 for the focused panel, 2 for all others. */
 function rankOf({ tour, lesson, cursor, focus, status }: State, scope: KeyScope): number {
-  if (scope === 'tour' && tour !== null) return 0;
-  if ((scope === 'replay' || scope === 'replay-nodes') && cursor !== null) return 0;
-  if (scope === 'lesson' && lesson?.isGuided === true) return 0;
-  if (scope === 'past' && cursor?.isLive === true) return 0;
-  if (scope === 'browsing' && cursor !== null && cursor.cause === undefined) return 0;
+  if (scope === 'guided' && isGuided({ tour, lesson })) return 0;
+  if (scope === 'past' && cursor !== null) return 0;
   if (scope === 'stopped' && tour === null && status !== null && standsStill(status)) return 0;
   return scope === focus || (scope === 'nodes' && (focus === 'log' || focus === 'roles')) ? 1 : 2;
 }

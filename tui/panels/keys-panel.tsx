@@ -16,6 +16,7 @@ import { isRecorded } from '../state/cursor.ts';
 import { listedKeys } from '../state/lists/key-list.ts';
 import { isOverview } from '../state/overview.ts';
 import type { Replicas } from '../state/replicas.ts';
+import type { State } from '../state/state.ts';
 import { choiceText, isFiltered, listRemark, scopeText } from './key-list-texts.ts';
 import { StorePanel, WatchedKey, watchedRows } from './store-panel.tsx';
 
@@ -44,8 +45,22 @@ function NoKeys() {
   );
 }
 
+/** The past has only the first keys. */
+function keysAtCursor({ store, replicas, present, pastReplicas }: State): Pick<State, 'store' | 'replicas'> {
+  if (present === null || store === null) return { store, replicas };
+  const listed = pastReplicas?.listed ?? [];
+  const keys = listed.map(({ key, values }) => {
+    const value = values[pastReplicas?.reference ?? -1];
+    return { key, value: value?.preview ?? '', bytes: value?.type === 'string' ? value.size : null };
+  });
+  return {
+    store: { ...store, keys, total: pastReplicas?.total ?? 0, watch: null, problem: '' },
+    replicas: pastReplicas && { ...pastReplicas, keys: listed },
+  };
+}
+
 function ComparedKeys({ store, replicas }: { readonly store: StoreView; readonly replicas: Replicas }) {
-  const view = { state: useAppState(), theme: useTheme() };
+  const view = { state: { ...useAppState(), store }, theme: useTheme() };
   const { width, height } = usePanel();
   const { focus, storeScroll } = view.state;
   const isFocused = focus === 'store';
@@ -88,7 +103,8 @@ function ComparedKeys({ store, replicas }: { readonly store: StoreView; readonly
 /** The keys: in the overview, compared on all replicas; in the tables, as one node has them. */
 export function KeysPanel() {
   const state = useAppState();
-  const { store, replicas, status } = state;
+  const { status } = state;
+  const { store, replicas } = keysAtCursor(state);
   if (!isOverview(state) && !isRecorded(state)) return <StorePanel />;
   if (store === null || replicas === null || (store.problem !== '' && status?.term === 0)) {
     return (

@@ -17,6 +17,7 @@ import { isGuided, isLesson } from '../state/guided.ts';
 import { type Replicas, type ReplicatedKey, ringReplicas, standingOf } from '../state/replicas.ts';
 import { activityOf } from '../state/samples.ts';
 import type { State } from '../state/state.ts';
+import { valuesBeforeWrite } from '../state/write-replay.ts';
 import { entriesBehind } from './log.ts';
 import { lookOf, nodeLook, snapshotShare, timerLeft } from './node-look.ts';
 import { valueText } from './replica-table.ts';
@@ -34,7 +35,7 @@ const MIN_ROLE_WIDTH = 14;
 
 const shownReplicas = (state: State): Replicas | null =>
   state.present === null
-    ? ringReplicas(state.replicas, state.tour?.key ?? state.followedKey)
+    ? (valuesBeforeWrite(state) ?? ringReplicas(state.replicas, state.tour?.key ?? state.followedKey))
     : state.pastReplicas;
 
 /**

@@ -162,7 +162,7 @@ function boundKey(state: State, key: KeyPress, around: Surroundings): Transition
 }
 
 /** Keys that move within the tour and in time. */
-const TOUR_KEYS: ReadonlySet<string> = new Set([...'ynpb[]{}<>', 'space', 'escape', 'left', 'page-up']);
+const TOUR_KEYS: ReadonlySet<string> = new Set([...'yb[]{}<>', 'space', 'escape', 'left', 'page-up']);
 
 /** Any other key ends the time after the tour, in which its keys still work. */
 function leaveTour(state: State, key: KeyPress): State {
@@ -264,7 +264,7 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   const short = reason === undefined ? {} : { shortText: printable(reason) };
   const outcome = outcomeOf(result);
   const ran = result.kind === 'invalid' ? {} : { ranLine: shownLine(line) };
-  const toast: Toast = { kind: TOAST_KINDS[outcome], line: shownLine(line), text: answer, ...short, ...ran };
+  const toast: Toast = { kind: TOAST_KINDS[outcome], line: shownLine(line), text: answer, lineId: id, ...short, ...ran };
   const index = entryIndex(result);
   const stepped = recordIn(result);
   const replied = answerCommand(state.events, id, outcome, answer, { lines, elapsedMs, index });
@@ -319,7 +319,7 @@ function takeLateReply(
   const events = withFate(withFate(started, id, reply.fate), nextId, reply.fate);
   const startLine = events.lines.find(one => one.id === id);
   const ran = startLine === undefined ? {} : { ranLine: startLine.text };
-  return { ...state, events, toast: { kind: TOAST_KINDS[outcome], line, text, ...ran } };
+  return { ...state, events, toast: { kind: TOAST_KINDS[outcome], line, text, lineId: nextId, ...ran } };
 }
 
 /** Takes a reply with its status, and sends the next waiting step. Waiting steps do not go past a failure or past the last event. */

@@ -37,7 +37,9 @@ export function showMoment(state: State, moved: Moved): State {
     problem: 'the messages of this link were not recorded at that time',
   };
   const present = state.present ?? presentOf(state);
-  return withCurrentCaption({ ...shown, pastReplicas: replicas, messages: messages ?? none, present });
+  // A note of the present has no place in the past.
+  const isStale = cursor.cause === undefined && (state.cursor === null || state.cursor.cause !== undefined) && state.toast?.lineId === undefined;
+  return withCurrentCaption({ ...shown, toast: isStale ? null : state.toast, pastReplicas: replicas, messages: messages ?? none, present });
 }
 
 export function showPresent(state: State): State {

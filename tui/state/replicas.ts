@@ -25,6 +25,8 @@ export interface Replicas {
   readonly isRead: readonly boolean[];
   /** The node that has applied the most, with which the others are compared; null: no node replied. */
   readonly reference: number | null;
+  /** Beside the ring's key: the first listed keys, which the Keys panel shows in the past. */
+  readonly listed?: readonly ReplicatedKey[];
 }
 
 export type Standing = 'same' | 'differs' | 'unknown';
@@ -51,6 +53,8 @@ export function standingOf(
   return own === null || newest === null ? 'differs' : compare(own, newest);
 }
 
+const KEPT_KEYS = 12;
+
 const knownRings = new WeakMap<Replicas, { readonly key: string | null; readonly ring: Replicas }>();
 
 /** Keeps only the key that the ring shows: the followed one, or else the first. The same arguments give the same object. */
@@ -59,7 +63,7 @@ export function ringReplicas(replicas: Replicas | null, key: string | null): Rep
   const known = knownRings.get(replicas);
   if (known?.key === key) return known.ring;
   const keys = key === null ? replicas.keys.slice(0, 1) : replicas.keys.filter(one => one.key === key);
-  const ring = { ...replicas, keys };
+  const ring = { ...replicas, keys, listed: [...new Set([...replicas.keys.slice(0, KEPT_KEYS), ...keys])] };
   knownRings.set(replicas, { key, ring });
   return ring;
 }

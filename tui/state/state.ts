@@ -181,6 +181,8 @@ export interface Toast {
   readonly shortText?: string;
   /** The typed line whose result this is. Absent if no line has run, so the text cannot be the reply to a call. */
   readonly ranLine?: string;
+  /** Id of the line of the events that has this reply. */
+  readonly lineId?: number;
 }
 
 /** The letters that the user has typed in quick succession outside the command line. */
@@ -291,7 +293,7 @@ export interface State extends Picture, Activities {
   readonly isAfterTour: boolean;
   /** Number of lines of a long caption that the user has already read. */
   readonly lessonScroll: number;
-  /** The values of the ring's key at the cursor. */
+  /** The values of the ring's key and of the first keys at the cursor. */
   readonly pastReplicas: Replicas | null;
 
   /** The key that the user wrote last. The ring shows its value on each node. */
@@ -453,6 +455,8 @@ export interface WriteReplay {
   /** Id of the newest record before the write. The record of the write has a higher one. */
   readonly afterRecord: number;
   readonly stage: Stage;
+  /** The values on the nodes before the write. */
+  readonly before: Replicas | null;
   /** Time at which the stage began; milliseconds since the epoch. */
   readonly sinceMs: number;
 }

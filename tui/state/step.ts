@@ -51,8 +51,8 @@ export type ReadEffect = Extract<Effect, { kind: `read-${string}` }>;
 export type ReplayMove =
   | 'play'
   | 'freeze'
-  | 'stage-on'
-  | 'stage-back'
+  /** Back into the slow replay that has just ended. */
+  | 'reopen'
   | 'event-on'
   | 'event-back'
   | 'step-on'

@@ -266,15 +266,10 @@ class RoundStages {
       const tally = { count: voteCount(candidate, nodes), quorum };
       this.#add([{ kind: 'votes-arrive', nodes, candidate, votes: tally }], { travelling: first });
     }
-    this.#count(candidate, 'candidate', votes);
     this.#excerpt = atWin;
-    const travelling = votes.length === 0 ? yesesOf(vote) : counted.slice(-1);
-    this.#add([{ kind: 'leads', nodes: [candidate], votes, term }], {
-      travelling,
-      arrived: counted.slice(0, -1),
-    });
     this.#count(candidate, 'leader', votes);
     this.#setRole(candidate, 'leader', term);
+    this.#add([{ kind: 'leads', nodes: [candidate], votes, term }], { arrived: votes.length === 0 ? yesesOf(vote) : counted });
     for (const node of followers) this.#setRole(node, 'follower', term);
     for (const rival of this.#round)
       if (followers.includes(rival.candidate)) this.#parts.delete(rival.candidate);

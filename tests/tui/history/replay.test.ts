@@ -194,13 +194,13 @@ test('the player draws its moments into the same panels and refuses commands', a
   });
   const screen = (): string => screenLines(state).join('\n');
   player.moveTo(1200);
-  assert.match(screen(), 'REPLAY 1.200 of 2.130 s');
+  assert.match(screen(), 'PAST 1.200 of 2.130 s');
   assert.match(screen(), 'NO LEADER');
   assert.match(screen(), '✖ down');
   player.move('end');
   assert.match(screen(), '★ n2');
   player.move('second-back');
-  assert.match(screen(), 'REPLAY 1.130 of');
+  assert.match(screen(), 'PAST 1.130 of');
   player.move('faster');
   player.move('play');
   assert.match(screen(), '×2 playing');

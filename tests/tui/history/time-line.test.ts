@@ -153,7 +153,7 @@ test('a frozen view keeps its picture and its events, and the next f shows what 
   program.status({ term: 9, events: eventsOf(['alarm', 1, 'boom']) });
   const seen = () => [program.state.status?.term, program.state.events.lines.at(-1)?.text];
   assert.equal(seen(), [7, undefined]);
-  assert.match(screenLines(program.state)[0] ?? '', 'FROZEN 1s ago');
+  assert.match(screenLines(program.state)[0] ?? '', /PAST .*1s ago, paused/);
   program.press('f');
   assert.equal(seen(), [9, 'boom']);
 });

@@ -15,10 +15,15 @@ function tap(user: User, name: string, times = 1): readonly string[] {
   return user.effects().flatMap(effect => (effect.kind === 'replay' ? [effect.move] : []));
 }
 
-test('Enter, the arrows and the page keys step through a replay with each tap', () => {
-  for (const key of ['right', 'page-down', 'enter'])
-    assert.equal(tap(viewer(), key, 3), Array(3).fill('step-on'));
-  for (const key of ['left', 'page-up']) assert.equal(tap(viewer(), key, 3), Array(3).fill('step-back'));
+test('the same keys work in a trace, in the past, after f and in a slow replay', () => {
+  const moves = { right: 'step-on', left: 'step-back', ']': 'step-on', '[': 'step-back', '*': 'faster', '(': 'second-back' };
+  const live = { ...REPLAY, isLive: true } as const;
+  for (const cursor of [REPLAY, live, { ...live, cause: 'freeze' }, { ...live, cause: 'slow-replay' }] as const) {
+    const user = (): User => new User({}, { cursor, view: 'overview' });
+    for (const [key, move] of Object.entries(moves)) assert.equal(tap(user(), key, 3), Array(3).fill(move), key);
+    assert.match(user().rows()[0] ?? '', /PAST .*, paused$/);
+    assert.match(user().press('enter').screen(), 'Node 0');
+  }
 });
 
 test('in every panel, the key bar offers step keys that never wait', () => {
@@ -30,22 +35,8 @@ test('in every panel, the key bar offers step keys that never wait', () => {
   }
 });
 
-test('n and p step when they stay alone, and are text otherwise', () => {
-  assert.equal(viewer().press('n', 'p').effects(), [
-    { kind: 'replay', move: 'step-on' },
-    { kind: 'replay', move: 'step-back' },
-  ]);
-  assert.is(viewer().type('np').state.line.text, 'np');
-});
-
-test('in a replay, the arrows still select a link, and E explains a node', () => {
+test('in a replay, the arrows still select a link', () => {
   assert.equal(viewer('links').press('right').state.link, { from: 0, to: 2 });
-  assert.match(viewer().press('E').screen(), 'Node 0');
-});
-
-test('in the past of a running cluster, Enter explains a node', () => {
-  const user = new User({}, { cursor: { ...REPLAY, isLive: true }, view: 'overview', focus: 'nodes' });
-  assert.match(user.press('enter').screen(), 'Node 0');
 });
 
 test.run();

@@ -21,8 +21,7 @@ const MOVES_MS: Readonly<Partial<Record<ReplayMove, number>>> = {
   'far-back': -10_000,
 };
 const STEPS: Readonly<Partial<Record<ReplayMove, Direction>>> = {
-  'stage-on': 1,
-  'stage-back': -1,
+  reopen: -1,
   'step-on': 1,
   'step-back': -1,
   'event-on': 1,
@@ -144,14 +143,12 @@ export class Player {
     this.#arrive(byMs > 0);
   }
 
-  /** Within an election, each step is one stage. Only the steps of a tour or a lesson are captions. */
+  /** Within a replay, each step is one stage. In the tour, and in the past of a lesson, it is one caption. */
   #step(move: ReplayMove, direction: Direction): void {
-    const isByCaption = this.#hasCaption && move.startsWith('step');
+    const isByCaption = this.#hasCaption && move.startsWith('step') && (this.#recorded.tour !== null || !this.isSlowReplay);
     this.stop();
     if (!isByCaption && this.#stepStage(direction)) this.show();
     else if (!isByCaption && this.isSlowReplay && direction === 1) this.#endSlowReplay(null);
-    // Only in a lesson does the arrow leave the first stage, for the previous caption.
-    else if (move === 'stage-back' && this.#recorded.lesson?.isGuided !== true) this.show();
     else this.#stepInTime(move, direction);
   }
 
