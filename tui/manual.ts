@@ -104,7 +104,7 @@ ${frame.trimEnd()}
 
 - **The header** names the leader and its term. It says \`writable\`, or \`NO WRITES\` and the reason.
 - **Nodes** draws a ring, or the groups of a [partition](#partitions). Each node shows its value of the key that you wrote last. Here, n3 still has the \`old\` value. While the running nodes are in different terms, each shows its term, too.
-- **Links** shows which links lose messages. A small screen shows the Log panel instead, until a link has a fault.
+- **Links** shows which links lose messages. If the screen has no room for both the matrix and the **Log** panel, it shows the logs. \`2\` then opens the matrix.
 - **The lower edge of the panels** names the active faults.
 - **Below the panels,** each call has a line from its start to its reply: \`✓\` succeeded, \`✗\` failed, \`?\` has an unknown outcome.
 

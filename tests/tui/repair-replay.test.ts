@@ -16,7 +16,11 @@ async function run(cluster: Cluster, ...lines: readonly string[]): Promise<void>
 
 const writes = (count: number): readonly string[] => Array(count).fill('incr counter');
 
-const withScreen = (nodes: number, use: Use, { columns = 120, rows = 36, snapshotEntries = 50_000 } = {}): Promise<void> =>
+const withScreen = (
+  nodes: number,
+  use: Use,
+  { columns = 120, rows = 36, snapshotEntries = 50_000 } = {},
+): Promise<void> =>
   withVirtualCluster({ nodes, config: { snapshotEntries } }, async cluster => {
     await run(cluster, 'wait until leader', 'transfer 0', 'put x first', 'wait until converged');
     await using screen = new LiveScreen(cluster, columns, rows);
@@ -53,7 +57,7 @@ const logOf = (frame: string, node: number): string =>
 test('after a heal, the replay compares, deletes and fills the log, and the event names the lost write', () =>
   withScreen(3, async (screen, cluster) => {
     await diverge(screen, cluster);
-    await run(cluster, 'transfer follower', 'put y 1');
+    await run(cluster, `transfer ${3 - Number((await cluster.status()).leader)}`, 'put y 1');
     await sleep(1_000);
     screen.run('heal');
     const frames = await stages(screen);
@@ -87,7 +91,8 @@ test('the past shows no later reply and no later value', () =>
     await screen.reply('heal');
     await stages(screen);
     await screen.shows(/all links are perfect/);
-    while (!/PAST[\s\S]*cut \*⇄2/.test(screen.text()) || screen.text().includes('put x later')) screen.press('[');
+    while (!/PAST[\s\S]*cut \*⇄2/.test(screen.text()) || screen.text().includes('put x later'))
+      screen.press('[');
     assert.not.match(screen.text(), /all links are perfect|later/);
     assert.match(screen.text(), /Keys on each replica[\s\S]*x .*first/);
     screen.press('escape');
@@ -132,14 +137,28 @@ for (const [fault, end] of [
 }
 
 test('a label shows how much of a snapshot has arrived, and the event has its size', () =>
-  withScreen(3, async (screen, cluster) => {
-    await run(cluster, 'kill 2', 'setrange large 3600000 x', ...writes(60), 'snapshot 0', 'bandwidth 0 2 1MB/s');
-    screen.run('revive 2');
-    await screen.shows(/snapshot [1-9]\d%/);
-    const story = (await stages(screen)).map(ringWords).join('\n');
-    assert.match(story, /sends a snapshot[\s\S]*has received .* which has 3.6 MB[\s\S]*installs the snapshot/);
-    assert.match(repairs(screen).join('\n'), /^n2 has installed a snapshot of 3.6 MB at index \d+$/);
-  }, { snapshotEntries: 20 }));
+  withScreen(
+    3,
+    async (screen, cluster) => {
+      await run(
+        cluster,
+        'kill 2',
+        'setrange large 3600000 x',
+        ...writes(60),
+        'snapshot 0',
+        'bandwidth 0 2 1MB/s',
+      );
+      screen.run('revive 2');
+      await screen.shows(/snapshot [1-9]\d%/);
+      const story = (await stages(screen)).map(ringWords).join('\n');
+      assert.match(
+        story,
+        /sends a snapshot[\s\S]*has received .* which has 3.6 MB[\s\S]*installs the snapshot/,
+      );
+      assert.match(repairs(screen).join('\n'), /^n2 has installed a snapshot of 3.6 MB at index \d+$/);
+    },
+    { snapshotEntries: 20 },
+  ));
 
 test('writes, lost messages and a new leader make no such event', () =>
   withScreen(5, async (screen, cluster) => {

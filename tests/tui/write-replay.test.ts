@@ -112,7 +112,10 @@ test('the ring shows the new value only from the stage that applies it', () =>
       const ring = ringWords(screen.text());
       if (stage === screen.state.write?.stage) stages.add(`${stage} ${ring.match(/after/g)?.length ?? 0}`);
     }
-    assert.equal([...stages].filter(one => !one.startsWith('request')), ['append 0', 'acknowledge 0', 'apply 3']);
+    assert.equal(
+      [...stages].filter(one => !one.startsWith('request')),
+      ['append 0', 'acknowledge 0', 'apply 3'],
+    );
   }));
 
 test.run();

@@ -113,7 +113,8 @@ class ProgramControl extends ProcessControl {
   #debug(variable: string, node: number): unknown {
     if (variable === 'lines') return this.#runtime.node(node).lines();
     if (variable === 'types') return this.#runtime.language.names;
-    if (variable === 'next-election' || variable === 'next-fault') return this.#runtime.elections.begin('election');
+    if (variable === 'next-election' || variable === 'next-fault')
+      return this.#runtime.elections.begin('election');
     if (variable === 'next-lesson') return this.#runtime.elections.begin('lesson');
     if (variable === 'election') return this.#runtime.elections.read();
     const known = 'lines, types, conn_mat and messages:NODE';

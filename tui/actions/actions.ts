@@ -124,7 +124,8 @@ const nextText: ActionHandler = (state, key, around) => {
   const { lesson, lessonScroll } = state;
   if (isLookingBack(state)) return withEffect(state, { kind: 'replay', move: 'step-on' });
   if (state.tour !== null) return withEffect(state, { kind: 'tour', move: 'next' });
-  if (isSlowReplay(state)) return withEffect(state, { kind: 'replay', move: key === 'enter' ? 'end' : 'step-on' });
+  if (isSlowReplay(state))
+    return withEffect(state, { kind: 'replay', move: key === 'enter' ? 'end' : 'step-on' });
   if (lesson?.state === 'ended') return goHome(state, key, around);
   if (lesson?.state !== 'reading') return only(state);
   const { lines, hasMore } = lessonPage(lesson, state);
@@ -256,7 +257,8 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'guided-next': nextText,
   'tour-back': state => withEffect(state, { kind: 'tour', move: 'back' }),
   'tour-auto': state => withEffect(state, { kind: 'tour', move: 'auto' }),
-  'guided-stop': (state, key, around) => state.tour === null ? goHome(state, key, around) : withEffect(state, { kind: 'tour', move: 'stop' }),
+  'guided-stop': (state, key, around) =>
+    state.tour === null ? goHome(state, key, around) : withEffect(state, { kind: 'tour', move: 'stop' }),
   'tour-yes': state => withEffect(state, { kind: 'tour', move: 'yes' }),
   'tour-no': state => withEffect(state, { kind: 'tour', move: 'no' }),
   'client-break': onClient(client => `${namedClient(client)} break`),

@@ -133,7 +133,10 @@ export const headerParts = (view: View, status: ClusterStatus): readonly Row[] =
 const CLOCK_COLUMNS = 100;
 
 /** Says where the cursor is and whether it plays: `PAST 5s ago, paused`, or in a trace `PAST 12.340 of 25.400 s, playing ×2`. */
-function pastText({ status, present, columns }: State, { atMs, endMs, isLive, isPlaying, speed }: Cursor): string {
+function pastText(
+  { status, present, columns }: State,
+  { atMs, endMs, isLive, isPlaying, speed }: Cursor,
+): string {
   const seconds = (ms: number): string => (ms / 1000).toFixed(3);
   const ago = `${duration((present?.status?.atMs ?? 0) - (status?.atMs ?? 0))} ago`;
   const live = columns < CLOCK_COLUMNS ? ago : `${clockTime(atMs)}, ${ago}`;
@@ -152,8 +155,7 @@ function runningMode({ state, theme }: View): Span {
 /** Returns the text at the right end of the header. */
 export function headerMode(view: View): Span {
   const { cursor, phase, mode } = view.state;
-  if (cursor !== null)
-    return inverse(pastText(view.state, cursor), 'accent');
+  if (cursor !== null) return inverse(pastText(view.state, cursor), 'accent');
   if (mode.kind === 'offer') return span('not connected ', 'dim');
   switch (phase.kind) {
     case 'starting':

@@ -326,7 +326,10 @@ function scopesOf(context: KeyContext): readonly KeyScope[] {
     case 'panels':
       return [
         ...only('asked', tour?.state === 'asking' && !isLookingBack(context)),
-        ...only('after-replay', cursor === null && lastReplay != null && focus === 'nodes' && view === 'overview'),
+        ...only(
+          'after-replay',
+          cursor === null && lastReplay != null && focus === 'nodes' && view === 'overview',
+        ),
         ...only('guided', isGuided(context)),
         ...only('past', cursor !== null),
         ...only('after-tour', isAfterTour === true),
@@ -356,7 +359,9 @@ function scopesOf(context: KeyContext): readonly KeyScope[] {
  */
 export function bindingOf(name: string, context: KeyContext): KeyBinding | null {
   for (const scope of scopesOf(context)) {
-    const found = KEYS.find(({ scopes, keys, when }) => scopes.includes(scope) && keys.includes(name) && when?.(context) !== false);
+    const found = KEYS.find(
+      ({ scopes, keys, when }) => scopes.includes(scope) && keys.includes(name) && when?.(context) !== false,
+    );
     if (found !== undefined) return found;
   }
   return null;

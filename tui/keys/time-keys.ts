@@ -40,7 +40,8 @@ export const TIME_KEYS: readonly KeyBinding[] = [
     keys: ['.'],
     scopes: ['stopped'],
     action: 'time-step',
-    summary: 'go to the next event of your command, the election or the repair; otherwise to the next message',
+    summary:
+      'go to the next event of your command, the election or the repair; otherwise to the next message',
     footer: 'next',
   },
   {

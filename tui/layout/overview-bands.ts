@@ -59,8 +59,9 @@ const MIN_ADDED_HEIGHT = 10;
 export interface OverviewChoices {
   /** The panel that gets more room; null: none. */
   readonly enlarged: PanelId | null;
-  /** Whether the links panel has to show its matrix. */
+  /** Whether the links panel should show its matrix, and whether the user has asked for that. */
   readonly needsMatrix: boolean;
+  readonly isMatrixChosen: boolean;
   /** Number of rows of the newest step, while the Events panel lists the steps of a followed command; otherwise null. */
   readonly stepRows: number | null;
   /** Whether the user has enlarged the Events panel during such steps. */
@@ -84,31 +85,28 @@ type Heights = readonly (readonly [PanelId, number])[];
 const stacked = (width: number, heights: Heights): readonly PlacedPanel[] =>
   heights.map(([panel, height]) => ({ panel, width, height }));
 
-/** Divides the column beside the ring. A healthy matrix gives its room to the log, unless both fit. */
+/** The height of the matrix above the log. */
+const heightOfBoth = (nodes: number): number => 2 * (nodes + TABLE_FRAME) + 1;
+
+/** Divides the column beside the ring. The matrix takes the place of the log only if the user has asked for it. */
 function sideHeights(
   { nodes, focus, columns }: LayoutInput,
-  { enlarged, needsMatrix, hasLoad, isLesson }: OverviewChoices,
+  { enlarged, needsMatrix, isMatrixChosen, hasLoad, isLesson }: OverviewChoices,
   { width, height }: Size,
 ): Heights {
   if (isLesson && !needsMatrix) return [['log', height]];
   const boxedHeight = BOX_ROWS * nodes + TABLE_FRAME;
   const matrixHeight = nodes + TABLE_FRAME + 1;
+  const hasRoomForBoth = height >= heightOfBoth(nodes);
+  if (enlarged === 'links' || (isMatrixChosen && !hasRoomForBoth)) return [['links', height]];
+  const wantsMatrix = needsMatrix && focus !== 'log' && hasRoomForBoth;
   const isBoxed =
-    width >= MIN_BOXED_WIDTH && boxedHeight <= height - (needsMatrix ? matrixHeight : LINKS_SUMMARY_HEIGHT);
+    width >= MIN_BOXED_WIDTH && boxedHeight <= height - (wantsMatrix ? matrixHeight : LINKS_SUMMARY_HEIGHT);
   const logHeight = isBoxed ? boxedHeight : nodes + TABLE_FRAME;
   const isRoomy = enlarged === null && height >= MAX_RING_HEIGHT && height >= matrixHeight + logHeight;
-  const showsMatrix = isRoomy || (needsMatrix && focus !== 'log');
-  const linksHeight = showsMatrix ? matrixHeight : LINKS_SUMMARY_HEIGHT;
+  const linksHeight = isRoomy || wantsMatrix ? matrixHeight : LINKS_SUMMARY_HEIGHT;
   const spare = height - linksHeight;
   const wantsLoad = hasLoad && columns >= WIDE_COLUMNS;
-  if (enlarged === 'links') return [['links', height]];
-  if (showsMatrix && spare < logHeight)
-    return wantsLoad && spare >= MIN_LOAD_HEIGHT
-      ? [
-          ['links', linksHeight],
-          ['load', spare],
-        ]
-      : [['links', height]];
   const needsAllRows =
     spare < logHeight && (height >= logHeight || spare < MIN_LOG_HEIGHT || focus === 'log');
   if (needsAllRows) return [['log', height]];
@@ -194,9 +192,11 @@ function arranged(input: LayoutInput, choices: OverviewChoices, available: numbe
   const { enlarged } = choices;
   const isTight = choices.isCaptioned && enlarged === null && available < MIN_RING_HEIGHT + MIN_LOWER_HEIGHT;
   const wanted = Math.min(available - MIN_LOWER_HEIGHT, MIN_RING_HEIGHT + 1);
+  const both = heightOfBoth(input.nodes);
   const top = Math.max(
     ringHeight(input, enlarged, available, isTight ? MIN_LESSON_LOWER_HEIGHT : MIN_LOWER_HEIGHT),
     choices.hasReplay && enlarged === null ? wanted : 0,
+    choices.needsMatrix && enlarged === null && both <= available - MIN_KEYS_HEIGHT ? both : 0,
   );
   const side = sideWidth(input, choices);
   const isAdded = enlarged !== null && !['nodes', 'links', 'log', choices.lower, 'events'].includes(enlarged);

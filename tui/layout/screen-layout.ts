@@ -105,6 +105,7 @@ function overviewChoices(state: State): OverviewChoices {
     isLesson: isLesson(state),
     // As in the tour, the captions of a lesson speak of the logs.
     needsMatrix: isChosen || (hasLinkFault(state) && !isLesson(state)),
+    isMatrixChosen: isChosen && focus !== 'log',
     stepRows:
       step === undefined ? null : stepLines(step.number, step.text, state.columns - FRAME_WIDTH).length,
   };

@@ -9,6 +9,7 @@ import { standsStill } from '../../src/explain/view/status-facts.ts';
 import { bindingsOf, KEY_SECTIONS } from '../keys/key-sections.ts';
 import { type KeyScope, PROMPT_KEYS, shownKeys } from '../keys/keys.ts';
 import { plainText, type Row, rowWidth, span, type View } from '../pictures/rows.ts';
+import { isGuided } from '../state/guided.ts';
 import { isOverview } from '../state/overview.ts';
 import type { CommandLanguage } from '../state/prompt/command-language.ts';
 import type { PanelId, State } from '../state/state.ts';

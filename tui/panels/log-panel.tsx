@@ -63,7 +63,8 @@ function legendOf(isWide: boolean, mark: string | null): string {
   return isWide ? 'one cell per entry, digit = term' : 'digit = term';
 }
 
-const markText = ({ kind, from, to }: RepairMark): string => `${kind}: ${from === to ? `entry ${from}` : `${from}–${to}`}`;
+const markText = ({ kind, from, to }: RepairMark): string =>
+  `${kind}: ${from === to ? `entry ${from}` : `${from}–${to}`}`;
 
 function Logs({ status }: { readonly status: ClusterStatus }) {
   const state = useAppState();
@@ -114,7 +115,13 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   return (
     <Panel
       about={cursor === null && repair === null && !isCut ? legend : ''}
-      chosen={cursor === null ? (repair === null ? '' : markText(repair)) : `entry ${cursor.index} of n${cursor.node}`}
+      chosen={
+        cursor === null
+          ? repair === null
+            ? ''
+            : markText(repair)
+          : `entry ${cursor.index} of n${cursor.node}`
+      }
       note={
         isCut
           ? span(`${height - 1} of ${nodes.length} nodes`, 'dim')

@@ -37,6 +37,7 @@ export class Braille {
   readonly #bits: Uint8Array;
   readonly #texts: string[];
   readonly #styles: StyleName[];
+  readonly #filled = new Set<number>();
   /** Size in dots. */
   readonly width: number;
   readonly height: number;
@@ -80,12 +81,13 @@ export class Braille {
   }
 
   /** Writes text instead of dots, starting at the character that contains the given dot. */
-  write({ x, y }: Dot, text: string, style: StyleName): void {
+  write({ x, y }: Dot, text: string, style: StyleName, isFilled = false): void {
     let at = 0;
     for (const cluster of clustersOf(text)) {
       const cell = this.#cellAt(x + at * DOTS_ACROSS, y);
       at += cluster.width;
       if (cell === null || x + (at - 1) * DOTS_ACROSS >= this.width) continue;
+      if (isFilled) this.#filled.add(cell);
       this.#texts[cell] = cluster.text;
       this.#styles[cell] = style;
     }
@@ -104,7 +106,7 @@ export class Braille {
   /** @param isAscii whether a full stop stands for any dots */
   rows(isAscii: boolean): readonly Row[] {
     return Array.from({ length: this.#rows }, (_, row) => {
-      const spans: { text: string; style: StyleName }[] = [];
+      const spans: { text: string; style: StyleName; inverse?: true }[] = [];
       for (let cell = row * this.#columns; cell < (row + 1) * this.#columns; cell++) {
         const bits = this.#bits[cell] ?? 0;
         const text =
@@ -112,8 +114,14 @@ export class Braille {
         const style = this.#styles[cell] ?? 'plain';
         const last = spans.at(-1);
         // A space has no visible style, and fewer spans are drawn faster.
-        if (last !== undefined && (last.style === style || text === ' ')) last.text += text;
-        else spans.push({ text, style });
+        const isFilled = this.#filled.has(cell);
+        if (
+          last !== undefined &&
+          isFilled === (last.inverse === true) &&
+          (last.style === style || text === ' ')
+        )
+          last.text += text;
+        else spans.push(isFilled ? { text, style, inverse: true } : { text, style });
         // A wide character covers the next cell.
         if (text !== ' ') cell += Math.max(0, textWidth(text) - 1);
       }

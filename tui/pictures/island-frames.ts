@@ -124,8 +124,10 @@ export function drawIslandFrame(canvas: Braille, frame: IslandFrame, voting: Vot
   const style = STYLES[island.verdict];
   const write = (column: number, row: number, text: string, as = style): void =>
     canvas.write({ x: 2 * column, y: 4 * row }, text, as);
-  const centred = (row: number, text = ''): void =>
-    write(left + Math.floor((width - text.length - 2) / 2), row, ` ${text} `);
+  const centred = (row: number, text = ''): void => {
+    const x = 2 * (left + Math.floor((width - text.length - 2) / 2));
+    canvas.write({ x, y: 4 * row }, ` ${text} `, style, row < height - 1 && text !== '');
+  };
   const line = theme.glyphs.line.repeat(Math.max(0, width - 2));
   write(left, 0, theme.ascii ? `+${line}+` : `╭${line}╮`);
   write(left, height - 1, theme.ascii ? `+${line}+` : `╰${line}╯`);

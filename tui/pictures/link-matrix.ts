@@ -116,6 +116,8 @@ function cellSpans(view: View, grid: Grid, from: number, to: number): Span[] {
     const isLoss = state.metric === 'loss';
     shown = isLoss ? lossOf(link, cellWidth, glyphs) : amount(values[index] ?? 0, scale, highest, glyphs);
   }
+  // In the overview, the islands and the ring show the cut links, and must stand out more than the matrix.
+  if (shown.text === glyphs.cut && isOverview(state)) shown = { text: shown.text, style: 'dim' };
   const padded = fitRight(shown.text, cellWidth);
   const isSelected = state.link.from === from && state.link.to === to && state.focus === 'links';
   if (isSelected) return [{ text: padded, style: shown.style, inverse: true }];

@@ -87,7 +87,10 @@ export class LogPicture {
       status.nodes.some(node => termAt(node, index) === term);
     const maxPinned = Math.max(2, Math.floor(width / this.#entryWidth / ENTRIES_PER_PIN));
     this.#marked = marked.filter(isInALog);
-    const pinned = [...(repair ? [repair.from, repair.to] : []), ...this.#marked.slice(0, maxPinned).map(({ index }) => index)];
+    const pinned = [
+      ...(repair ? [repair.from, repair.to] : []),
+      ...this.#marked.slice(0, maxPinned).map(({ index }) => index),
+    ];
     // The number of a marked entry needs room to the right of the entry.
     const spare = pinned.length === 0 ? 0 : String(Math.max(...pinned)).length;
     const room = {

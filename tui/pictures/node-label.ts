@@ -161,7 +161,8 @@ export function labelRows(
   const room = width - name.length - mark.text.length - 1;
   // The distance to the leader matters most, and stands beside the name if it has no row.
   const [lagWords, shortLag] = special?.text === '' || progress !== null ? [] : lagTexts(view, node, status);
-  const needsLag = shortLag !== undefined && shortLag.length <= room && !details.some(({ text }) => text === lagWords);
+  const needsLag =
+    shortLag !== undefined && shortLag.length <= room && !details.some(({ text }) => text === lagWords);
   const hasRole = isTall || (value !== null && !isPlain && look.word.length < room);
   const beside = needsLag
     ? span(shortLag, 'warning')

@@ -264,7 +264,14 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   const short = reason === undefined ? {} : { shortText: printable(reason) };
   const outcome = outcomeOf(result);
   const ran = result.kind === 'invalid' ? {} : { ranLine: shownLine(line) };
-  const toast: Toast = { kind: TOAST_KINDS[outcome], line: shownLine(line), text: answer, lineId: id, ...short, ...ran };
+  const toast: Toast = {
+    kind: TOAST_KINDS[outcome],
+    line: shownLine(line),
+    text: answer,
+    lineId: id,
+    ...short,
+    ...ran,
+  };
   const index = entryIndex(result);
   const stepped = recordIn(result);
   const replied = answerCommand(state.events, id, outcome, answer, { lines, elapsedMs, index });

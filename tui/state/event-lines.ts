@@ -21,6 +21,12 @@ import { textFilter } from './text-filter.ts';
 const NEAR_LINES = 10;
 const NEAR_MS = 60_000;
 
+/** The nodes of one side lose the same nodes, and nodes of different sides lose each other. */
+const isSamePartition = (line: LossDetail, loss: LossDetail): boolean =>
+  loss.cut === undefined ||
+  `${line.cut}` === `${loss.cut}` ||
+  (loss.cut.includes(line.from) && (line.cut ?? [line.to]).includes(loss.from));
+
 /**
  * Combines messages that are lost for the same reason in one line with a counter, because a faulty link reports them continuously.
  * The line keeps the time, the node and the link of its first loss.
@@ -28,8 +34,10 @@ const NEAR_MS = 60_000;
  * Adds a loss to the last line with the same reason. @returns false if there is no such line nearby
  */
 function countLoss(lines: EventLine[], { atMs }: ClusterEvent, loss: LossDetail): boolean {
-  const hasSameCause = ({ reason, message }: LossDetail): boolean =>
-    reason === loss.reason && (reason !== 'filter' || message === loss.message);
+  const hasSameCause = (other: LossDetail): boolean =>
+    other.reason === loss.reason &&
+    (loss.reason !== 'filter' || other.message === loss.message) &&
+    isSamePartition(other, loss);
   const at = lines.findLastIndex(({ detail }) => detail?.code === 'message-lost' && hasSameCause(detail));
   const line = lines[at];
   if (line?.detail?.code !== 'message-lost') return false;
@@ -199,10 +207,16 @@ function textOf(text: string, detail: EventDetail | null): string {
 const MAX_NAMED_WRITES = 3;
 
 /** Names the writes of this terminal in deleted entries, as in ` (set x lost)`. Events show no commands of other clients. */
-export function deletedWritesText(lines: readonly EventLine[], first: EntryPosition, last: EntryPosition): string {
+export function deletedWritesText(
+  lines: readonly EventLine[],
+  first: EntryPosition,
+  last: EntryPosition,
+): string {
   const isDeleted = ({ index, term }: EntryPosition): boolean =>
     index >= first.index && index <= last.index && term >= first.term && term <= last.term;
-  const writes = lines.filter(({ kind, fate }) => kind === 'you' && fate?.copies.some(({ entry }) => isDeleted(entry)));
+  const writes = lines.filter(
+    ({ kind, fate }) => kind === 'you' && fate?.copies.some(({ entry }) => isDeleted(entry)),
+  );
   const named = writes.slice(0, MAX_NAMED_WRITES).map(({ text }) => text.replace(/^(?:via \S+|n\d+>) /, ''));
   return writes.length === 0 ? '' : ` (${named.join(', ')}${writes.length > named.length ? ', …' : ''})`;
 }
@@ -293,7 +307,8 @@ export function addClusterEvents(before: EventLines, status: ClusterStatus, isTo
     if (detail?.code === 'started' && countStart(lines, event)) continue;
     if (detail?.code === 'voters' && countMembers(lines, event)) continue;
     const vote = campaignOf(event.node, detail);
-    const writes = detail?.code === 'entries-deleted' ? deletedWritesText(lines, detail.first, detail.last) : '';
+    const writes =
+      detail?.code === 'entries-deleted' ? deletedWritesText(lines, detail.first, detail.last) : '';
     if (vote === null) insertByTime(lines, lineOf({ ...event, text: event.text + writes }, nextId++));
     else if (!countVote(lines, vote, status)) {
       insertByTime(lines, { ...lineOf(event, nextId++), text: campaignText(vote, status), campaign: vote });

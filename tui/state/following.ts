@@ -53,7 +53,9 @@ export function hasEventToFollow(state: State): boolean {
   if (following === null || status === null || isGuided(state)) return false;
   const isUnfinished = following.record?.isOver === false;
   const hasWaitingCommand = jobs.some(({ isKeyCommand }) => isKeyCommand === true);
-  return isUnfinished || hasWaitingCommand || keepsOffice(status) === null || nodesToRepair(status).length > 0;
+  return (
+    isUnfinished || hasWaitingCommand || keepsOffice(status) === null || nodesToRepair(status).length > 0
+  );
 }
 
 /** Returns the record in the reply to a step; null: the reply has none. */

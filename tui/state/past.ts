@@ -38,8 +38,17 @@ export function showMoment(state: State, moved: Moved): State {
   };
   const present = state.present ?? presentOf(state);
   // A note of the present has no place in the past.
-  const isStale = cursor.cause === undefined && (state.cursor === null || state.cursor.cause !== undefined) && state.toast?.lineId === undefined;
-  return withCurrentCaption({ ...shown, toast: isStale ? null : state.toast, pastReplicas: replicas, messages: messages ?? none, present });
+  const isStale =
+    cursor.cause === undefined &&
+    (state.cursor === null || state.cursor.cause !== undefined) &&
+    state.toast?.lineId === undefined;
+  return withCurrentCaption({
+    ...shown,
+    toast: isStale ? null : state.toast,
+    pastReplicas: replicas,
+    messages: messages ?? none,
+    present,
+  });
 }
 
 export function showPresent(state: State): State {

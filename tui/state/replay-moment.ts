@@ -27,7 +27,9 @@ function momentOf(election: ElectionMoment, state: State): ReplayMoment {
   const { travelling, arrived } = election.stage;
   const { lines } = (state.present ?? state).events;
   const textOf = ({ text, facts: [fact] }: ElectionStage): string =>
-    fact?.kind === 'deleted' ? `${text.slice(0, -1)}${deletedWritesText(lines, fact.first, fact.last)}.` : text;
+    fact?.kind === 'deleted'
+      ? `${text.slice(0, -1)}${deletedWritesText(lines, fact.first, fact.last)}.`
+      : text;
   const [text, texts] = [textOf(election.stage), electionStages(election.record).map(textOf)];
   return { text, texts, travelling, arrived, share: election.share, election };
 }

@@ -12,10 +12,17 @@ const INTERVAL_MS = 5_000;
 export class DropSampler {
   readonly #now: () => number;
   readonly #report: (loss: LossDetail) => void;
+  readonly #cutFrom: (node: number) => readonly number[];
   #count = 0;
   #reportedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(now: () => number, report: (loss: LossDetail) => void) {
+  /** @param cutFrom returns the receivers of a node's cut links */
+  constructor(
+    now: () => number,
+    report: (loss: LossDetail) => void,
+    cutFrom: (node: number) => readonly number[],
+  ) {
+    this.#cutFrom = cutFrom;
     this.#now = now;
     this.#report = report;
   }
@@ -28,12 +35,14 @@ export class DropSampler {
     if (nowMs - this.#reportedAtMs < INTERVAL_MS) return;
     this.#reportedAtMs = nowMs;
     const { kind, from, to, reason } = drop;
+    const cut = reason === 'drop' ? this.#cutFrom(from) : [];
     this.#report({
       code: 'message-lost',
       message: kind ?? 'frame',
       from,
       to,
       reason,
+      ...(cut.length > 1 && cut.includes(to) && { cut }),
       others: this.#count - 1,
     });
     this.#count = 0;

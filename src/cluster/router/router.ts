@@ -186,6 +186,11 @@ export class Router {
     return this.#link(from, to).faults;
   }
 
+  /** Returns the receivers of a node's cut links. */
+  cutFrom(from: number): readonly number[] {
+    return this.#matrix.flatMap((_, to) => (to !== from && this.faults(from, to).drop === 1 ? to : []));
+  }
+
   /** Changes faults of a link. When a clog or a delay ends, the link releases the messages that the other does not hold. */
   setFaults(from: number, to: number, faults: Partial<LinkFaults>): void {
     this.layers.set(from, to, faults);

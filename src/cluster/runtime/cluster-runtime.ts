@@ -135,7 +135,11 @@ export class ClusterRuntime {
     });
     const forwarding = createForwardingTable();
     const [minTravel, maxTravel] = TRAVEL_SHARE;
-    const drops = new DropSampler(time.wallMs, loss => this.board.event(loss.from, loss));
+    const drops = new DropSampler(
+      time.wallMs,
+      loss => this.board.event(loss.from, loss),
+      from => this.router.cutFrom(from),
+    );
     this.router = new Router({
       size: Math.max(...this.roster.nodes) + 1,
       seed: deriveSeed(spec.seed, ROUTER_SEED_PART),

@@ -51,6 +51,8 @@ export interface LossDetail {
   readonly from: number;
   readonly to: number;
   readonly reason: string;
+  /** All nodes to which the sender's links are cut. Present if `to` is one of several. */
+  readonly cut?: readonly number[];
   /** Number of messages that all links have dropped since the previous report. */
   readonly others: number;
 }

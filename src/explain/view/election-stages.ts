@@ -269,7 +269,9 @@ class RoundStages {
     this.#excerpt = atWin;
     this.#count(candidate, 'leader', votes);
     this.#setRole(candidate, 'leader', term);
-    this.#add([{ kind: 'leads', nodes: [candidate], votes, term }], { arrived: votes.length === 0 ? yesesOf(vote) : counted });
+    this.#add([{ kind: 'leads', nodes: [candidate], votes, term }], {
+      arrived: votes.length === 0 ? yesesOf(vote) : counted,
+    });
     for (const node of followers) this.#setRole(node, 'follower', term);
     for (const rival of this.#round)
       if (followers.includes(rival.candidate)) this.#parts.delete(rival.candidate);

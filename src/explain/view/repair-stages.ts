@@ -3,7 +3,12 @@
  *
  * @module
  */
-import { type Fact, type FollowedMessage, isRepair, type RepairFact } from '../../cluster/common/reasons/fact.ts';
+import {
+  type Fact,
+  type FollowedMessage,
+  isRepair,
+  type RepairFact,
+} from '../../cluster/common/reasons/fact.ts';
 import type { NodeStatus, RaftStatus } from '../../contract/status/status.ts';
 import { termIn } from './log-columns.ts';
 import { outlineOf } from './log-terms.ts';
@@ -22,8 +27,10 @@ export interface RepairMark {
 export function repairMessages(fact: RepairFact): readonly FollowedMessage[] {
   if (fact.kind === 'conflict' || fact.kind === 'deleted') return [];
   return fact.nodes.map((node): FollowedMessage => {
-    if (fact.kind === 'snapshot-sent') return { from: node, to: fact.follower, purpose: 'snapshot', fate: 'in-flight' };
-    if (fact.kind === 'append-rejected') return { from: node, to: fact.leader, purpose: 'no', fate: 'arrived' };
+    if (fact.kind === 'snapshot-sent')
+      return { from: node, to: fact.follower, purpose: 'snapshot', fate: 'in-flight' };
+    if (fact.kind === 'append-rejected')
+      return { from: node, to: fact.leader, purpose: 'no', fate: 'arrived' };
     const purpose = fact.kind.startsWith('snapshot') ? 'snapshot' : 'entry';
     return { from: fact.leader, to: node, purpose, fate: 'arrived' };
   });
@@ -32,10 +39,13 @@ export function repairMessages(fact: RepairFact): readonly FollowedMessage[] {
 /** Returns the mark of the last fact that has one. */
 export function repairMark(facts: readonly Fact[]): RepairMark | null {
   const marks = facts.filter(isRepair).flatMap((fact): RepairMark[] => {
-    if (fact.kind === 'deleted') return [{ kind: 'deleted', nodes: fact.nodes, from: fact.first.index, to: fact.last.index }];
+    if (fact.kind === 'deleted')
+      return [{ kind: 'deleted', nodes: fact.nodes, from: fact.first.index, to: fact.last.index }];
     if (!('previous' in fact || 'own' in fact)) return [];
     const { index } = 'previous' in fact ? fact.previous : fact.own;
-    return index === 0 ? [] : [{ kind: 'compared', nodes: [fact.leader, ...fact.nodes], from: index, to: index }];
+    return index === 0
+      ? []
+      : [{ kind: 'compared', nodes: [fact.leader, ...fact.nodes], from: index, to: index }];
   });
   return marks.at(-1) ?? null;
 }
@@ -49,7 +59,8 @@ export function logEndsAfter(before: LogEnds | undefined, fact: Fact): LogEnds {
   }
   // The leader's own report may be older than the entries that it has sent.
   const sent = fact.kind === 'caught-up' ? fact.index : 'previous' in fact ? fact.previous.index : 0;
-  if ('leader' in fact && sent > (ends.get(fact.leader)?.index ?? 0)) ends.set(fact.leader, { source: fact.leader, index: sent });
+  if ('leader' in fact && sent > (ends.get(fact.leader)?.index ?? 0))
+    ends.set(fact.leader, { source: fact.leader, index: sent });
   return ends;
 }
 
@@ -59,7 +70,9 @@ function withLogUpTo(raft: RaftStatus, source: RaftStatus, lastIndex: number): R
   const termAt = (index: number): number => termIn(outline, index) ?? source.term;
   const first = Math.max(outline.first, raft.firstIndex);
   const starts = [first, ...outline.shape.filter((_, at) => at % 2 === 0), outline.last + 1];
-  const olderTerms = starts.flatMap(index => (index >= first && index < lastIndex ? [index, termAt(index)] : []));
+  const olderTerms = starts.flatMap(index =>
+    index >= first && index < lastIndex ? [index, termAt(index)] : [],
+  );
   const tailTerms = lastIndex < first ? [] : [termAt(lastIndex)];
   const commit = Math.min(lastIndex, Math.max(raft.commit, source.commit));
   return { ...raft, olderTerms, tailTerms, lastIndex, lastTerm: termAt(lastIndex), commit };

@@ -156,7 +156,10 @@ export function statusAtStage(
   stage: ElectionStage,
 ): ClusterStatus {
   const excerpt = stage.excerpt ?? near;
-  const nodes = withLogEnds(excerpt.nodes.map(node => nodeAt(stage, node, record.isInferred === true)), stage.logEnds);
+  const nodes = withLogEnds(
+    excerpt.nodes.map(node => nodeAt(stage, node, record.isInferred === true)),
+    stage.logEnds,
+  );
   const members = nodes.filter(({ state }) => state !== 'removed');
   return {
     ...near,

@@ -76,7 +76,9 @@ export class Truth {
             if (name === 'step') handle(...(args as unknown as Parameters<Raft['step']>));
             const [{ type = '' } = {}] = args as { readonly type?: string }[];
             const { commitIndex, lastIndex } = this;
-            const open = Array.from({ length: lastIndex - commitIndex }, (_, at) => this.termAt(commitIndex + 1 + at));
+            const open = Array.from({ length: lastIndex - commitIndex }, (_, at) =>
+              this.termAt(commitIndex + 1 + at),
+            );
             const result: unknown = (original as (...args: never[]) => unknown).apply(this, args);
             const changed = open.findIndex((term, at) => this.termAt(commitIndex + 1 + at) !== term);
             if (type === 'AppendEntries' && changed >= 0)

@@ -17,8 +17,8 @@ import { isRepair } from '../../../src/cluster/common/reasons/fact.ts';
 import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 import type { ClusterStatus } from '../../../src/contract/status/status.ts';
 import { arrowsOf } from '../../../src/explain/page/recording/arrows.ts';
-import { activityAt } from '../../../src/explain/page/recording/words.ts';
 import { Moments } from '../../../src/explain/page/recording/moments.ts';
+import { activityAt } from '../../../src/explain/page/recording/words.ts';
 import { Past } from '../../../src/explain/replay/past.ts';
 import { parseLine, type TracedEvent } from '../../../src/explain/replay/trace-events.ts';
 import { TraceProjector } from '../../../src/explain/replay/trace-projector.ts';
@@ -71,7 +71,8 @@ async function run(file: ScriptFile, seed: number, recordingMs = RECORDING_MS): 
     let fromMs = nowMs();
     recorder?.begin('lesson');
     const read = (): void => {
-      if (recorder !== undefined) records.push({ record: recorder.read(), near: machine.runtime.view.status(), fromMs, toMs: nowMs() });
+      if (recorder !== undefined)
+        records.push({ record: recorder.read(), near: machine.runtime.view.status(), fromMs, toMs: nowMs() });
       recorder?.begin('lesson');
       fromMs = nowMs();
     };
@@ -189,7 +190,8 @@ function judgeTerminal({ truth, records, hasStrayMessages }: Run): void {
       }
       for (const fact of facts) {
         seen.add(fact.kind);
-        if (isRepair(fact)) judgeRepair(truth, fact, statusAtStage(near, record, stage), [fromMs, toMs], where);
+        if (isRepair(fact))
+          judgeRepair(truth, fact, statusAtStage(near, record, stage), [fromMs, toMs], where);
         if (fact.kind !== 'leads') continue;
         const won = rounds.find(({ hasWon, term }) => hasWon && term === fact.term);
         assert.equal([won?.candidate, won?.votes], [fact.nodes[0], fact.votes.length], where);
@@ -295,19 +297,28 @@ test('the page of an interrupted snapshot shows the chunk that arrives, and step
   for (const event of file === undefined ? [] : (await run(file, 1)).events) projector.show(event);
   const moments = new Moments(projector.end().recording().recording);
   const said = moments.steps.map(at => activityAt(moments, at));
-  const part = moments.steps[said.findIndex(text => /n2 has received .* of the snapshot of n0/.test(text))] ?? 0;
-  assert.ok(arrowsOf(moments, part).some(({ from, label, isLost }) => from === 0 && label === 'snapshot' && !isLost));
+  const part =
+    moments.steps[said.findIndex(text => /n2 has received .* of the snapshot of n0/.test(text))] ?? 0;
+  assert.ok(
+    arrowsOf(moments, part).some(({ from, label, isLost }) => from === 0 && label === 'snapshot' && !isLost),
+  );
   assert.ok(said.filter(text => text.includes('incr counter')).length <= 16, said.join('\n'));
   assert.match(said.join('\n'), /killed[\s\S]*n2 installs the snapshot of n1/);
 });
 
 test('the lab lists the stages of a repair', async () => {
-  const script = 'transfer 0\nwait 200ms\nisolate 0\nas a via 0 start put a lost\nwait 3s\nput a kept\nheal\nwait 2s';
+  const script =
+    'transfer 0\nwait 200ms\nisolate 0\nas a via 0 start put a lost\nwait 3s\nput a kept\nheal\nwait 2s';
   const session = sessionOf({ nodes: 3, seed: 1, script });
   try {
     await session.replay([], 8_000, () => false);
     const told = session.factLog.since(0).map(({ fact }) => fact.kind);
-    assert.equal(told.slice(told.indexOf('conflict') - 1).slice(0, 4), ['offered', 'conflict', 'deleted', 'caught-up']);
+    assert.equal(told.slice(told.indexOf('conflict') - 1).slice(0, 4), [
+      'offered',
+      'conflict',
+      'deleted',
+      'caught-up',
+    ]);
   } finally {
     session.end();
   }

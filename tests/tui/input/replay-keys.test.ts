@@ -16,11 +16,24 @@ function tap(user: User, name: string, times = 1): readonly string[] {
 }
 
 test('the same keys work in a trace, in the past, after f and in a slow replay', () => {
-  const moves = { right: 'step-on', left: 'step-back', ']': 'step-on', '[': 'step-back', '*': 'faster', '(': 'second-back' };
+  const moves = {
+    right: 'step-on',
+    left: 'step-back',
+    ']': 'step-on',
+    '[': 'step-back',
+    '*': 'faster',
+    '(': 'second-back',
+  };
   const live = { ...REPLAY, isLive: true } as const;
-  for (const cursor of [REPLAY, live, { ...live, cause: 'freeze' }, { ...live, cause: 'slow-replay' }] as const) {
+  for (const cursor of [
+    REPLAY,
+    live,
+    { ...live, cause: 'freeze' },
+    { ...live, cause: 'slow-replay' },
+  ] as const) {
     const user = (): User => new User({}, { cursor, view: 'overview' });
-    for (const [key, move] of Object.entries(moves)) assert.equal(tap(user(), key, 3), Array(3).fill(move), key);
+    for (const [key, move] of Object.entries(moves))
+      assert.equal(tap(user(), key, 3), Array(3).fill(move), key);
     assert.match(user().rows()[0] ?? '', /PAST .*, paused$/);
     assert.match(user().press('enter').screen(), 'Node 0');
   }

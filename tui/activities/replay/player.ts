@@ -145,7 +145,8 @@ export class Player {
 
   /** Within a replay, each step is one stage. In the tour, and in the past of a lesson, it is one caption. */
   #step(move: ReplayMove, direction: Direction): void {
-    const isByCaption = this.#hasCaption && move.startsWith('step') && (this.#recorded.tour !== null || !this.isSlowReplay);
+    const isByCaption =
+      this.#hasCaption && move.startsWith('step') && (this.#recorded.tour !== null || !this.isSlowReplay);
     this.stop();
     if (!isByCaption && this.#stepStage(direction)) this.show();
     else if (!isByCaption && this.isSlowReplay && direction === 1) this.#endSlowReplay(null);

@@ -98,6 +98,7 @@ export const isWon = (episode: Episode): boolean =>
 
 export const isFailed = (episode: Episode): boolean => episode.kind === 'round' && !isWon(episode);
 
-export const isRepairStep = (episode: Episode): boolean => episode.kind === 'moment' && isRepair(episode.fact);
+export const isRepairStep = (episode: Episode): boolean =>
+  episode.kind === 'moment' && isRepair(episode.fact);
 
 export const hasArrived = ({ fate }: FollowedMessage): boolean => fate === 'arrived';

@@ -46,7 +46,14 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
   left: {},
   crashed: { error: textOrNull, isOutOfMemory: optional(flag) },
   'random-fault': { message: text, startedAtMs: optional(number), held: optional(Array.isArray) },
-  'message-lost': { message: word, from: number, to: number, reason: word, others: number },
+  'message-lost': {
+    message: word,
+    from: number,
+    to: number,
+    reason: word,
+    cut: optional(nodes),
+    others: number,
+  },
   command: {
     kind: word,
     source: word,

@@ -48,7 +48,7 @@ const listed = (label: string, nodes: readonly number[]): string =>
 
 const message = (detail: { readonly message: string }): string => detail.message;
 
-function lossCause({ message: kind, to, reason }: LossDetail): string {
+function lossCause({ message: kind, to, reason, cut = [to] }: LossDetail): string {
   switch (reason) {
     case 'filter':
       return `loses its ${kind} to n${to} in a filter`;
@@ -57,7 +57,7 @@ function lossCause({ message: kind, to, reason }: LossDetail): string {
     case 'mailbox-full':
       return `loses messages to n${to}, which does not keep up`;
     default:
-      return `loses messages to n${to}`;
+      return `loses messages to ${cut.map(node => `n${node}`).join(' ')}`;
   }
 }
 
@@ -101,7 +101,10 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
     ({ to }) =>
       `sends no snapshot to n${to}, because the nodes have different data and no majority shows which is right: stop the node that you distrust, and rebuild it`,
   ],
-  'snapshot-installed': ['snapshot', ({ index, bytes }) => `has installed a snapshot of ${sizeText(bytes)} at index ${index}`],
+  'snapshot-installed': [
+    'snapshot',
+    ({ index, bytes }) => `has installed a snapshot of ${sizeText(bytes)} at index ${index}`,
+  ],
   'entries-deleted': ['repair', ({ first, last }) => `deletes ${entriesText(first, last)}`],
   'caught-up': ['repair', ({ entries }) => `has caught up by ${count(entries, 'entry', 'entries')}`],
   'snapshot-not-made': ['fault', ({ error }) => `could not make a snapshot: ${error}`],

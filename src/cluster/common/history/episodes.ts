@@ -268,7 +268,9 @@ export class Episodes {
     for (const item of this.#items.slice(Math.max(from, this.#items.length - MAX_JOINED_DISTANCE))) {
       const fact = 'kind' in item ? joinFacts(item.fact, moment.fact) : null;
       if (fact === null || !('kind' in item)) continue;
-      const nodes = item.nodes.map(role => moment.nodes.find(now => now.node === node && role.node === node) ?? role);
+      const nodes = item.nodes.map(
+        role => moment.nodes.find(now => now.node === node && role.node === node) ?? role,
+      );
       this.#repairs.set(node, Object.assign(item, { fact, nodes }));
       return;
     }
@@ -280,7 +282,8 @@ export class Episodes {
     const followed = fact.kind === 'follows' ? this.#newest(fact.leader, fact.term) : undefined;
     if (followed !== undefined && fact.kind === 'follows')
       followed.followers = [...new Set([...followed.followers, ...fact.nodes])];
-    if (isRepair(fact)) this.#repair(repairedBy(fact)[0] ?? 0, { kind: 'moment', before, nodes: this.#roles(), fact });
+    if (isRepair(fact))
+      this.#repair(repairedBy(fact)[0] ?? 0, { kind: 'moment', before, nodes: this.#roles(), fact });
     if (!MOMENTS.has(fact.kind)) return;
     // Of several compactions in a row, only the last one is told.
     const last = this.#items.at(-1);

@@ -21,7 +21,8 @@ export function nodesToRepair({ nodes, links, leader }: ClusterStatus): readonly
     const member = progressOf(leaders, node);
     if (state !== 'up' || raft === null || member === undefined || diskFault === 'full') return [];
     const differs = raft.lastIndex !== leaders.lastIndex || raft.lastTerm !== leaders.lastTerm;
-    const isApart = raft.leader !== leader || member.state !== 'replicate' || leaders.commit - raft.lastIndex >= MIN_LAG;
+    const isApart =
+      raft.leader !== leader || member.state !== 'replicate' || leaders.commit - raft.lastIndex >= MIN_LAG;
     return differs && isApart && isOpen(leader, node) && isOpen(node, leader) ? node : [];
   });
 }

@@ -76,7 +76,11 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
       gateways: () => this.gateways.flatMap(({ clients }) => clients ?? []),
       emit: (node, detail) => this.board.event(node, detail),
     });
-    const drops = new DropSampler(Date.now, loss => this.board.event(loss.from, loss));
+    const drops = new DropSampler(
+      Date.now,
+      loss => this.board.event(loss.from, loss),
+      from => this.router.cutFrom(from),
+    );
     this.router = new Router({
       size: spec.nodes,
       seed,

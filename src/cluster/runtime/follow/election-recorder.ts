@@ -77,7 +77,9 @@ function ofElection(episodes: readonly Episode[]): readonly Episode[] {
 /** Adds the finished repairs. The failed rounds of returning nodes do not belong to a repair, but the end of a former leader does. */
 function ofFault(episodes: readonly Episode[], unrepaired: readonly number[]): readonly Episode[] {
   const isFinished = (one: Episode): boolean =>
-    one.kind === 'moment' && isRepair(one.fact) && repairedBy(one.fact).some(node => !unrepaired.includes(node));
+    one.kind === 'moment' &&
+    isRepair(one.fact) &&
+    repairedBy(one.fact).some(node => !unrepaired.includes(node));
   const hasRounds = episodes.some(isWon) || !episodes.some(isFinished);
   const election = ofElection(episodes).filter(({ kind }) => hasRounds || kind === 'moment');
   return episodes.filter(one => election.includes(one) || isFinished(one));
@@ -171,7 +173,11 @@ export class ElectionRecorder {
     this.#addUntil(Number.POSITIVE_INFINITY);
     const { voters, quorum, leader } = majorityOf(this.#parts.status());
     const episodes = this.#episodes.list(campaign => this.#kind === 'lesson' && isFiltered(campaign));
-    const ofKind = { lesson: episodes, election: ofElection(episodes), fault: ofFault(episodes, this.#episodes.unrepaired ?? []) };
+    const ofKind = {
+      lesson: episodes,
+      election: ofElection(episodes),
+      fault: ofFault(episodes, this.#episodes.unrepaired ?? []),
+    };
     return {
       id: this.#id,
       voters: voters.length,
@@ -225,7 +231,8 @@ export class ElectionRecorder {
     if (this.#kind === 'lesson') return waitedMs >= LESSON_LIMIT_MS;
     const { winner } = this.#episodes;
     const unrepaired = this.#kind === 'fault' ? this.#episodes.unrepaired : null;
-    const isRepairing = unrepaired !== null && (unrepaired.length > 0 || nowMs - this.#repairedMs < REPAIRS_APART_MS);
+    const isRepairing =
+      unrepaired !== null && (unrepaired.length > 0 || nowMs - this.#repairedMs < REPAIRS_APART_MS);
     if (winner !== undefined) {
       this.#won ??= { winner, atMs: nowMs };
       const { vote, followers } = winner;

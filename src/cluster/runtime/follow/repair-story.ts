@@ -61,7 +61,8 @@ export class RepairStory implements Story {
     const leader = this.#leader;
     this.#facts.unshift(...decided(moment, 'stepped-down'));
     for (const { from, to, message, fate } of passages.slice(this.#seenPassages)) {
-      if (message.type !== 'AppendEntries' || from !== leader || !this.#behind.has(to) || fate === 'lost') continue;
+      if (message.type !== 'AppendEntries' || from !== leader || !this.#behind.has(to) || fate === 'lost')
+        continue;
       const previous = { index: message.prevLogIndex, term: message.prevLogTerm };
       if (previous.index >= (this.#offers.get(to) ?? Number.POSITIVE_INFINITY)) continue;
       this.#facts.push({ kind: 'offered', nodes: [to], leader, previous, isEarlier: this.#offers.has(to) });
@@ -95,7 +96,11 @@ export class RepairStory implements Story {
 
   /** Messages of one kind arrive together, so that all nodes take each step at once. */
   nextOf<Message extends FollowedMessage>(inFlight: readonly Message[]): readonly Message[] {
-    return firstGroup(withPurpose(inFlight, 'leader-check'), withPurpose(inFlight, 'leader-confirmation', 'no', 'acknowledgement'), inFlight);
+    return firstGroup(
+      withPurpose(inFlight, 'leader-check'),
+      withPurpose(inFlight, 'leader-confirmation', 'no', 'acknowledgement'),
+      inFlight,
+    );
   }
 
   tell(): readonly Fact[] {

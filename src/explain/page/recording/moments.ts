@@ -150,10 +150,14 @@ export class Moments {
   /** Whether the moment only repeats a call, apart from its numbers. The first calls of a loop and its last one stay steps. */
   #isInLoop(at: number): boolean {
     const formOf = (moment: number): string =>
-      this.notesAt(moment).map(([kind, , text]) => (kind === 'kv' ? text.replace(/\d+/g, '') : '')).join();
+      this.notesAt(moment)
+        .map(([kind, , text]) => (kind === 'kv' ? text.replace(/\d+/g, '') : ''))
+        .join();
     if (!this.notesAt(at).every(([kind]) => kind === 'kv') || formOf(at) === '') return false;
     const alike = (direction: number): number =>
-      Array.from({ length: LOOP_MOMENTS }, (_, away) => formOf(at + direction * (away + 1))).filter(form => form === formOf(at)).length;
+      Array.from({ length: LOOP_MOMENTS }, (_, away) => formOf(at + direction * (away + 1))).filter(
+        form => form === formOf(at),
+      ).length;
     return alike(-1) >= SHOWN_REPETITIONS && alike(1) > 0;
   }
 

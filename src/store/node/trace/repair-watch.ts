@@ -18,8 +18,10 @@ const BEHIND = { entries: 4, heartbeats: 2 };
 /** After a deletion or a snapshot, only this many further entries get an event of their own. */
 const BACKLOG_ENTRIES = 10;
 
-export type RepairReport = { readonly leader: number } & (
-  /** The leader sends the entries after `previous`. `isEarlier`: the node has rejected later ones. */
+export type RepairReport = {
+  readonly leader: number;
+} & /** The leader sends the entries after `previous`. `isEarlier`: the node has rejected later ones. */
+(
   | { readonly kind: 'offered'; readonly previous: EntryPosition; readonly isEarlier: boolean }
   | DecisionOf<'append-rejected', number>
   /** The node has `own` where the leader has an entry of `leadersTerm`. */
@@ -35,7 +37,11 @@ interface Parts {
   readonly raft: Raft;
   readonly environment: Environment;
   readonly clock: { readonly tick: number };
-  readonly options: { readonly electionTicks: number; readonly heartbeatTicks: number; readonly tickMs: number };
+  readonly options: {
+    readonly electionTicks: number;
+    readonly heartbeatTicks: number;
+    readonly tickMs: number;
+  };
 }
 
 interface Repair {
@@ -65,15 +71,20 @@ export class RepairWatch {
     this.#lastIndex = parts.raft.lastIndex;
   }
 
-  /** Call this before the core gets the message. */
-  hear(message: AppendEntries | Heartbeat): void {
-    const { raft, clock, options, environment } = this.#parts;
-    if (message.term < raft.term) return;
-    // A paused node counts no ticks, so only the clock shows its absence.
+  /** Call this for each sign of life of a leader. A paused node counts no ticks, so only the clock shows its absence. */
+  contact(isNewLeader = false): void {
+    const { clock, options, environment } = this.#parts;
     const silentMs = pacedMsOf(environment) - this.#heardMs;
     this.#heardMs += silentMs;
-    if (message.from !== raft.leader || silentMs >= options.electionTicks * options.tickMs)
+    if (isNewLeader || silentMs >= options.electionTicks * options.tickMs)
       this.#isBackUntil = clock.tick + options.electionTicks;
+  }
+
+  /** Call this before the core gets the message. */
+  hear(message: AppendEntries | Heartbeat): void {
+    const { raft, clock } = this.#parts;
+    if (message.term < raft.term) return;
+    this.contact(message.from !== raft.leader);
     if (message.type === 'Heartbeat') return;
     const offer = this.#offer;
     offer.leader = nodeOf(message.from);
@@ -85,7 +96,8 @@ export class RepairWatch {
     offer.isInTurn = true;
     this.#isOfferNew = false;
     // The nodes of a new cluster start one after the other, so an empty log is no sign of an absence.
-    const hasMissed = clock.tick <= this.#isBackUntil && this.#lastIndex > 0 && offer.commit > this.#lastIndex;
+    const hasMissed =
+      clock.tick <= this.#isBackUntil && this.#lastIndex > 0 && offer.commit > this.#lastIndex;
     if (hasMissed || this.#repair !== null) this.#reportOffer();
   }
 
@@ -114,7 +126,12 @@ export class RepairWatch {
   /** Call this when a chunk has added the bytes up to `receivedBytes`, and more are to come. */
   chunkStored({ from, offset, totalBytes }: SnapshotChunk, receivedBytes: number): void {
     if (offset === 0 || (offset < totalBytes / 2 && receivedBytes >= totalBytes / 2))
-      this.#parts.environment.report?.({ kind: 'snapshot-part', leader: nodeOf(from), receivedBytes, totalBytes });
+      this.#parts.environment.report?.({
+        kind: 'snapshot-part',
+        leader: nodeOf(from),
+        receivedBytes,
+        totalBytes,
+      });
   }
 
   /** Call this at the end of each turn. */
@@ -130,7 +147,8 @@ export class RepairWatch {
     const entries = index - this.#repair.kept;
     if (entries === 0 && !this.#repair.hasEvent) return;
     environment.report?.({ kind: 'caught-up', leader: this.#offer.leader, entries, index });
-    if (!this.#repair.hasEvent || entries >= BACKLOG_ENTRIES) environment.event({ code: 'caught-up', entries, index });
+    if (!this.#repair.hasEvent || entries >= BACKLOG_ENTRIES)
+      environment.event({ code: 'caught-up', entries, index });
     this.#repair = null;
   }
 

@@ -94,7 +94,10 @@ test('after a cut, the newest snapshot replaces a transfer whose rest and log ar
   script.advance(TIMEOUT_MS);
   compact(40);
   heal();
-  assert.equal(c.events('snapshot-installed').map(({ index }) => index), [a.status.raft.snapshotIndex]);
+  assert.equal(
+    c.events('snapshot-installed').map(({ index }) => index),
+    [a.status.raft.snapshotIndex],
+  );
   assert.equal([entryBytesTo(a, c), a.disk.openSnapshotFiles], [0, 0]);
 });
 
@@ -135,7 +138,10 @@ test('a follower that has lost its part gets the newest snapshot', () => {
   script.advance(TIMEOUT_MS);
   compact(5);
   heal();
-  assert.equal(c.events('snapshot-installed').map(({ index }) => index), [a.status.raft.snapshotIndex]);
+  assert.equal(
+    c.events('snapshot-installed').map(({ index }) => index),
+    [a.status.raft.snapshotIndex],
+  );
 });
 
 test('for a follower that never returns, the leader keeps log only up to its limit, and then nothing', () => {

@@ -73,7 +73,10 @@ function assertCatchesUp({ script, a, c }: Script, withinMs = 2 * TIMEOUT_MS): v
 test('a transfer needs no tick after its start, and both nodes report it', () => {
   const { script, a, c } = lagging();
   script.until(() => a.events('snapshot-sent').length > 0);
-  assert.equal(c.events('snapshot-installed').map(({ index }) => index), [a.driver.appliedIndex]);
+  assert.equal(
+    c.events('snapshot-installed').map(({ index }) => index),
+    [a.driver.appliedIndex],
+  );
   assert.equal([a.status.snapshotsSent, a.status.snapshotTransfers], [1, 0]);
   assertCatchesUp(script);
 });
