@@ -234,7 +234,7 @@ test('L lists the calls of the user first, and their commit is never later than 
   );
 });
 
-test('n never answers a question, and a wrong answer gets no tick', () => {
+test('Enter never answers a question, and a wrong answer gets no tick', () => {
   const tour: TourView = {
     scene: 1,
     scenes: 1,
@@ -249,7 +249,7 @@ test('n never answers a question, and a wrong answer gets no tick', () => {
   };
   const user = new User().during({ tour });
   assert.equal(
-    user.press('n', '1', '2').effects(),
+    user.press('enter', '1', '2').effects(),
     ['next', 'yes', 'no'].map(move => ({ kind: 'tour', move })),
   );
   user.during({

@@ -76,8 +76,10 @@ test('after K, ten nodes show who asked, who voted, and the count up to the majo
     );
     const decisive = frames.at(-2) ?? '';
     assert.is(decisive.match(new RegExp(`votes n${leader}`, 'g'))?.length, voters.length, decisive);
-    assert.match(decisive, new RegExp(`◐n${leader}[\\s\\S]*6/6 votes`));
-    assert.not.match(frames.slice(0, -1).join(), /★|n\d +leads in term 2/);
+    assert.match(decisive, new RegExp(`│ ★ n${leader} │[\\s\\S]*★n${leader}`));
+    assert.not.match(decisive, /NO LEADER|◐/);
+    assert.match(frames.at(-3) ?? '', new RegExp(`◐n${leader}[\\s\\S]*6/6 votes`));
+    assert.not.match(frames.slice(0, -2).join(), /★|n\d +leads in term 2/);
     assert.not.match(screen.text(), REPLAY);
   }));
 
@@ -169,7 +171,7 @@ test('a replay does not move a cursor that the user has placed', () =>
 test('P pauses the replay and not the cluster, and the arrows step through it, also after its end', () =>
   withScreen(5, async (screen, cluster) => {
     screen.press('K');
-    assert.match(await screen.shows(/heard no leader/), 'P pause/play  ← → step');
+    assert.match(await screen.shows(/heard no leader/), 'P pause/play  ← back  → next');
     screen.press('P');
     await sleep(10_000);
     assert.match(screen.text(), /PAST 1\ds ago[\s\S]*paused 1\/\d+[\s\S]*heard no leader/);
@@ -275,14 +277,14 @@ test('a recording ends with its election or without one, and the screen then ask
 
 test('the screen stays as it is if the cluster cannot record, and records nothing while time stands still', () =>
   withScreen(5, async (screen, cluster) => {
-    const lines = spyOn(cluster, /^debug .*election/);
+    const lines = spyOn(cluster, /^debug (?:next-fault|election)/);
     assert.match(await screen.reply('kill leader'), 'killed');
     await sleep(2_000);
     assert.not.match(screen.text(), REPLAY);
     await screen.reply('speed 0');
     await screen.reply('kill leader');
     assert.equal(
-      lines.filter(line => line.includes('election')),
+      lines.filter(line => /next-fault|election/.test(line)),
       ['debug next-fault 0'],
     );
   }));

@@ -305,6 +305,23 @@ test('a healthy matrix gives its room to the log, and a fault brings it back', (
   assert.match(screenWith([[3, 4, 0.5]]), '↘');
 });
 
+test('a partition leaves the logs on the screen, and no label of a small screen says follower', () => {
+  const drops = [0, 1, 2, 3].flatMap(one =>
+    [4, 5, 6, 7, 8, 9].flatMap(other => [[one, other, 1] as const, [other, one, 1] as const]),
+  );
+  for (const [columns, rows] of [
+    [80, 24],
+    [120, 36],
+    [160, 45],
+  ] as const) {
+    const user = new User({ nodes: 10, columns, rows, drops }, { view: 'overview' });
+    assert.match(user.screen(), / Log [\s\S]* n9 +●/, user.screen());
+    assert.is(user.screen().includes('↘'), columns === 160);
+    assert.match(user.press('2').screen(), '↘');
+  }
+  assert.not.match(new User({ nodes: 10, columns: 80, rows: 24 }, { view: 'overview' }).screen(), 'follower');
+});
+
 test('the comparison of replicas scrolls, and tells long keys apart', () => {
   const names = Array.from(
     { length: 40 },
@@ -374,7 +391,7 @@ test('each island says how many nodes it has and whether it can write, and no li
   }
 });
 
-test('the past keeps the ring, and the keys say that they are of the present', () => {
+test('the past keeps the ring, and has no later values', () => {
   const state = overview(120, 40);
   const replay = {
     atMs: 0,
@@ -394,8 +411,8 @@ test('the past keeps the ring, and the keys say that they are of the present', (
     cursor: replay,
   } as const;
   const screen = screenLines(update(state, moment, CHAOS_LANGUAGE).state).join('\n');
-  assert.match(screen, /★ n2 leader[\s\S]*Keys now, not in the past/);
-  assert.not.match(screen, 'old hi');
+  assert.match(screen, /★ n2 leader[\s\S]*Keys/);
+  assert.not.match(screen, /old hi|hello/);
 });
 
 test('lost messages share one line of the events, which names no type of message', () => {

@@ -412,7 +412,7 @@ test('each key acts on the time that the commands before it have left, however q
     assert.is(await speedAfter('P', 'P', 'P'), 0);
     assert.match(screen.text(), 'TIME STANDS STILL');
     assert.is(await speedAfter('P'), 0.2);
-    assert.is(await speedAfter('f', '%'), 0.1, 'in a frozen view');
+    assert.is(await speedAfter('f', '%'), 0.2, 'in the past, the key slows only the replay');
   }));
 
 test('quick steps leave every sentence in the events, and do not go past the last one', () =>

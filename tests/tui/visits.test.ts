@@ -62,7 +62,7 @@ visit('a-student', size => {
   assert.match(student.screen(), '▶ The tour: all 11 scenes');
   student.press('enter');
   assert.equal(student.effects(), [{ kind: 'local', command: { kind: 'tour', scene: null } }]);
-  student.during({ tour: TOUR }).press('n', 'escape');
+  student.during({ tour: TOUR }).press('right', 'escape');
   assert.equal(student.effects(), [
     { kind: 'tour', move: 'next' },
     { kind: 'tour', move: 'stop' },

@@ -13,6 +13,7 @@ import { lessonPage } from '../layout/lesson-lines.ts';
 import { layoutFor } from '../layout/screen-layout.ts';
 import { isLookingBack, isSlowReplay } from '../state/cursor.ts';
 import { EVENT_FILTERS, shownLine } from '../state/event-lines.ts';
+import { isGuided } from '../state/guided.ts';
 import { namedClient, selectedClient } from '../state/lists/clients.ts';
 import { selectedKey } from '../state/lists/key-list.ts';
 import { messageFilters } from '../state/lists/message-list.ts';
@@ -305,11 +306,15 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'script-stop': state => withEffect(state, { kind: 'script', move: 'stop' }),
   'replay-play': replayMove('play'),
   'replay-freeze': replayMove('freeze'),
-  'replay-reopen': replayMove('reopen'),
+  'replay-stage-back': replayMove('stage-back'),
   'replay-event-on': replayMove('event-on'),
   'replay-event-back': replayMove('event-back'),
   'replay-step-on': replayMove('step-on'),
-  'replay-step-back': replayMove('step-back'),
+  // A held arrow stops at the first stage of a slow replay.
+  'replay-step-back': (state, key) => {
+    const staysInReplay = key === 'left' && isSlowReplay(state) && !isGuided(state);
+    return withEffect(state, { kind: 'replay', move: staysInReplay ? 'stage-back' : 'step-back' });
+  },
   'replay-second-on': replayMove('second-on'),
   'replay-second-back': replayMove('second-back'),
   'replay-far-on': replayMove('far-on'),

@@ -44,7 +44,7 @@ const toggleTime = atSpeed(({ isStopped }) => (isStopped ? 'resume all' : 'speed
 export const stopOrGoOn: ActionHandler = (state, key, around) => {
   const ranOutAtMs = state.lastReplay?.ranOutAtMs ?? Number.NEGATIVE_INFINITY;
   const isLate = key === 'P' && around.nowMs - ranOutAtMs < JUST_MISSED_MS;
-  return isLate ? withEffect(state, { kind: 'replay', move: 'reopen' }) : toggleTime(state, key, around);
+  return isLate ? withEffect(state, { kind: 'replay', move: 'stage-back' }) : toggleTime(state, key, around);
 };
 
 function sendStep(state: State, kind: StepKind, nowMs: number): Transition {

@@ -71,7 +71,7 @@ const OF_SLOW_REPLAY: readonly ActionName[] = [
   'replay-play',
   'replay-step-back',
   'replay-step-on',
-  'replay-reopen',
+  'replay-stage-back',
   'replay-end',
 ];
 const FATE_HINT: Hint = ['L', 'fate of your write', 'L'];

@@ -67,7 +67,7 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
   {
     keys: ['left'],
     scopes: ['after-replay'],
-    action: 'replay-reopen',
+    action: 'replay-stage-back',
     summary: 'step back into the replay',
     footer: 'replay',
     footerKey: '←',

@@ -33,6 +33,8 @@ const USUAL_BAR_ROWS = 5;
 const SCENE_RING_HEIGHT = 20;
 const SCENE_LOG_SHARE = 0.4;
 const MIN_LOWER_HEIGHT = 5;
+/** The ring grows to make room for the matrix above the log, if the keys and the events keep this height. */
+const LOW_EVENTS_HEIGHT = 7;
 /** Above the caption of a script, one line is enough for its current step. */
 const MIN_LESSON_LOWER_HEIGHT = 3;
 const MIN_RING_WIDTH = 53;
@@ -196,7 +198,7 @@ function arranged(input: LayoutInput, choices: OverviewChoices, available: numbe
   const top = Math.max(
     ringHeight(input, enlarged, available, isTight ? MIN_LESSON_LOWER_HEIGHT : MIN_LOWER_HEIGHT),
     choices.hasReplay && enlarged === null ? wanted : 0,
-    choices.needsMatrix && enlarged === null && both <= available - MIN_KEYS_HEIGHT ? both : 0,
+    choices.needsMatrix && enlarged === null && both <= available - LOW_EVENTS_HEIGHT ? both : 0,
   );
   const side = sideWidth(input, choices);
   const isAdded = enlarged !== null && !['nodes', 'links', 'log', choices.lower, 'events'].includes(enlarged);

@@ -132,7 +132,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
         <Spans row={picture.scale()} />
       </Box>
       {nodes.slice(start, start + height - 1).map(node => {
-        const look = lookOf(activityOf(node));
+        const look = lookOf(state.phase.kind === 'silent' ? 'unknown' : activityOf(node));
         const isSelected = node.node === (cursor ?? state).node;
         const rows = picture.rows(node);
         return (

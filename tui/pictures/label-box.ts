@@ -20,7 +20,7 @@ export const cellOf = ({ x, y }: Dot) => ({ column: Math.floor(x / 2), row: Math
 export function startOf(canvas: Braille, place: Dot, row: Row, at: number): Dot {
   const width = rowWidth(row);
   const column = Math.min(canvas.width / 2 - width, cellOf(place).column - Math.floor(width / 2));
-  return { x: 2 * Math.max(0, column), y: place.y + 4 * at };
+  return { x: 2 * Math.max(0, column), y: 4 * (cellOf(place).row + at) };
 }
 
 export function boxOf(place: Dot, rows: readonly Row[]): LabelBox {

@@ -164,7 +164,7 @@ export class LogPicture {
       return span(last >= column.from ? ` ${this.#options.theme.glyphs.ellipsis} ` : '   ', 'dim');
     });
     if (!this.#options.isBoxed) return [cells];
-    const isEntry = ({ text }: Span): boolean => /\d/.test(text);
+    const isEntry = ({ text, style }: Span): boolean => /\d/.test(text) || style === 'bad';
     const boxed = (draw: (cell: Span) => Row, other: (cell: Span) => string): Row =>
       cells.flatMap(cell => (isEntry(cell) ? draw(cell) : [{ ...cell, text: other(cell) }]));
     const edge = (text: string): Row =>

@@ -51,8 +51,8 @@ export type ReadEffect = Extract<Effect, { kind: `read-${string}` }>;
 export type ReplayMove =
   | 'play'
   | 'freeze'
-  /** Back into the slow replay that has just ended. */
-  | 'reopen'
+  /** One stage back within a slow replay, or back into the one that has just ended. */
+  | 'stage-back'
   | 'event-on'
   | 'event-back'
   | 'step-on'

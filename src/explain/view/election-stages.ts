@@ -259,12 +259,20 @@ class RoundStages {
     const counted = votes
       .filter(voter => voter !== candidate)
       .map((from): RecordedMessage => ({ from, to: candidate, purpose: 'yes', fate: 'arrived' }));
-    const first = counted.slice(0, -1);
-    if (first.length > 0) {
-      const nodes = sendersOf(first);
+    // The deciding vote arrives in a stage of its own, before its receiver leads.
+    for (const [from, to] of [
+      [0, counted.length - 1],
+      [counted.length - 1, counted.length],
+    ]) {
+      const [arrived, travelling] = [counted.slice(0, from), counted.slice(from, to)];
+      if (travelling.length === 0) continue;
+      const nodes = sendersOf([...arrived, ...travelling]);
       this.#count(candidate, 'candidate', nodes);
       const tally = { count: voteCount(candidate, nodes), quorum };
-      this.#add([{ kind: 'votes-arrive', nodes, candidate, votes: tally }], { travelling: first });
+      this.#add([{ kind: 'votes-arrive', nodes: sendersOf(travelling), candidate, votes: tally }], {
+        travelling,
+        arrived,
+      });
     }
     this.#excerpt = atWin;
     this.#count(candidate, 'leader', votes);
@@ -332,5 +340,6 @@ export function decisiveStage(record: RecordedElection): number {
   const stages = electionStages(record);
   const kind = record.episodes.some(isWon) ? 'leads' : 'vote-refused';
   const at = stages.findLastIndex(({ facts }) => facts.some(fact => fact.kind === kind));
-  return at < 0 ? stages.length - 1 : at;
+  if (at < 0) return stages.length - 1;
+  return stages[at - 1]?.facts[0]?.kind === 'votes-arrive' ? at - 1 : at;
 }

@@ -76,8 +76,8 @@ test('a scene brings its panel to the front once, and its keys come before those
   const before = stateWith([statusOf()]);
   const { state } = update(before, { kind: 'activity', changed: { tour: SCENE } }, SMALL_LANGUAGE);
   assert.is(state.focus, 'log');
-  assert.equal(press(state, 'n').effects, [{ kind: 'tour', move: 'next' }]);
-  assert.equal(press(state, 'p').effects, [{ kind: 'replay', move: 'step-back' }]);
+  assert.equal(press(state, 'right').effects, [{ kind: 'tour', move: 'next' }]);
+  assert.equal(press(state, 'left').effects, [{ kind: 'replay', move: 'step-back' }]);
   assert.equal(press(state, 'b').effects, [{ kind: 'tour', move: 'back' }]);
   assert.equal(press(state, 'space').effects, [{ kind: 'tour', move: 'auto' }]);
   const moved = press(press(state, '1').state, '1').state;
@@ -89,9 +89,9 @@ test('a scene brings its panel to the front once, and its keys come before those
   assert.is(later.state.focus, 'nodes', 'what the user chose stays');
   const ended = update(later.state, { kind: 'activity', changed: { tour: null } }, SMALL_LANGUAGE).state;
   assert.equal(
-    press(ended, 'p').effects,
+    press(ended, 'left').effects,
     [{ kind: 'replay', move: 'step-back' }],
-    'no node is paused by habit',
+    'the tour can be read again',
   );
   assert.equal(
     press(press(ended, 'down').state, 'p').effects.map(effect => effect.kind),

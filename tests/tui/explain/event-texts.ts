@@ -31,6 +31,19 @@ const EVENTS: readonly (readonly [event: Told, says: (status: ClusterStatus) => 
   [['vote', 2, 'gets the vote of n1 in term 7'], () => 'To lead, a majority is needed'],
   [['crash', 4, 'crashed: out of memory'], () => 'The thread of n4 crashed'],
   [['crash', 4, 'crashed'], () => 'a recording does not say which'],
+  [
+    ['repair', 4, 'has caught up', { code: 'caught-up', entries: 3, index: 9 }],
+    () => 'n4 had missed entries',
+  ],
+  [
+    [
+      'repair',
+      4,
+      'deletes',
+      { code: 'entries-deleted', first: { index: 4, term: 2 }, last: { index: 5, term: 2 } },
+    ],
+    () => 'never committed',
+  ],
   [['restart', 4, 'started'], () => 'has read its log'],
   [['snapshot', 0, 'made a snapshot at index 1000'], () => 'the whole state up to one entry'],
   [['membership', 0, 'voters 0 1 2'], () => 'decisions need a majority of these voters'],

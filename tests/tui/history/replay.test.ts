@@ -203,7 +203,7 @@ test('the player draws its moments into the same panels and refuses commands', a
   assert.match(screen(), 'PAST 1.130 of');
   player.move('faster');
   player.move('play');
-  assert.match(screen(), '×2 playing');
+  assert.match(screen(), 'playing ×2');
   player.stop();
   const result = await player.handle().execute('kill 1');
   assert.is(result.kind, 'failed');

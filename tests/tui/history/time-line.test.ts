@@ -103,13 +103,13 @@ test('one step back shows links, roles and events as they were, and one forward 
   program.press('[');
   assert.equal([leaderOf(program), lastLine(program)], [null, 'killed']);
   assert.is(program.state.status?.links[1]?.faults.drop, 0);
-  program.press('p', '[');
+  program.press('[', '[');
   assert.equal(
     [leaderOf(program), lastLine(program)],
     [2, 'leads in term 7'],
     'no further than the beginning',
   );
-  program.press(']', 'n', 'n');
+  program.press(']', ']', ']');
   assert.equal([leaderOf(program), lastLine(program)], [4, 'leads in term 8']);
   assert.is(program.state.cursor, null);
 });
@@ -142,7 +142,7 @@ test('what is typed in the past is done now, and seen', () => {
 test('a key that acts on a node returns to the present first', () => {
   const program = new Program();
   elected(program);
-  program.press('[', 'p', 'x');
+  program.press('[', '[', 'x');
   assert.equal([program.sent, program.state.cursor], [['kill 0'], null]);
 });
 
@@ -171,7 +171,7 @@ const SCENE: TourView = {
   auto: false,
 };
 
-test('in the tour a step is one of its captions, at its end; after the tour the same key pauses nobody', () => {
+test('in the tour a step is one of its captions, at its end; after the tour the same key leads back into it', () => {
   const program = new Program();
   const [first, , third] = [1, 2, 3].map(step => ({ ...SCENE, step, caption: `caption ${step}` }));
   program.status({ events: [] });
@@ -183,22 +183,22 @@ test('in the tour a step is one of its captions, at its end; after the tour the 
   program.tour({ ...SCENE, step: 2, caption: 'caption 2', state: 'seen' });
   program.tour(third ?? SCENE);
   program.status({ leader: 4, term: 8, down: [2], events: EVENTS });
-  program.press('p');
+  program.press('left');
   assert.equal(
     [program.state.tour?.caption, program.state.tour?.state, leaderOf(program)],
     ['caption 2', 'seen', null],
   );
-  program.press('p');
+  program.press('left');
   assert.equal(
     [program.state.tour?.caption, program.state.tour?.state, leaderOf(program)],
     ['caption 1', 'seen', 2],
   );
-  program.press('n', 'n');
+  program.press('right', 'right');
   assert.equal([program.state.tour?.caption, program.state.cursor], ['caption 3', null]);
   program.tour(null);
-  program.press('p');
+  program.press('left');
   assert.is(program.state.tour?.caption, 'caption 3', 'the tour can be read again');
-  program.press('escape', 'p', 'escape');
+  program.press('escape', 'left', 'escape');
   assert.equal(program.sent, []);
   program.press('down', 'p');
   assert.equal(program.sent, ['pause 1']);

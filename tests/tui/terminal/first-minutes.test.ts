@@ -52,10 +52,10 @@ async function playFigure8(terminal: TmuxTerminal): Promise<void> {
     if (screen.includes('majority of the nodes was replaced')) break;
     const [, now = ''] = /(Press Enter|Wrong answer|1 yes, 2 no|Result:)/.exec(screen) ?? [];
     said.push(`${/step (\d) of 7/.exec(screen)?.[1]} ${now}`);
-    terminal.type(now.startsWith('1') ? '1' : 'n');
+    terminal.press(now.startsWith('1') ? '1' : 'Right');
   }
   assert.ok(said.includes('4 1 yes, 2 no'), 'it is asked whether the entry is committed');
-  terminal.type('n');
+  terminal.press('Right');
   const lesson = await terminal.waitFor('the lesson', screen => screen.includes('Common mistakes'), HANG_MS);
   assert.match(lesson, 'an entry on a majority is committed, whatever its term');
   assert.match(lesson, '9/10 up', 'the ten are as they were');

@@ -214,12 +214,12 @@ step('a scene of the tour is stepped with its keys, and ended with the cluster i
   await terminal.waitFor('its result', screen => screen.includes('Result:'));
   terminal.press('Right');
   await terminal.waitFor('the second explanation', screen => screen.includes('step 2 of 5'));
-  terminal.type('n');
+  terminal.press('NPage');
   await terminal.waitFor(
     'the second step',
     screen => screen.includes('step 2 of 5') && screen.includes('Result:'),
   );
-  terminal.type('p');
+  terminal.press('Left');
   await terminal.waitFor(
     'how it was at the beginning',
     screen => screen.includes('step 1 of 5') && screen.includes('Result:'),

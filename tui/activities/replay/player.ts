@@ -21,7 +21,7 @@ const MOVES_MS: Readonly<Partial<Record<ReplayMove, number>>> = {
   'far-back': -10_000,
 };
 const STEPS: Readonly<Partial<Record<ReplayMove, Direction>>> = {
-  reopen: -1,
+  'stage-back': -1,
   'step-on': 1,
   'step-back': -1,
   'event-on': 1,
@@ -150,6 +150,7 @@ export class Player {
     this.stop();
     if (!isByCaption && this.#stepStage(direction)) this.show();
     else if (!isByCaption && this.isSlowReplay && direction === 1) this.#endSlowReplay(null);
+    else if (move === 'stage-back') this.show();
     else this.#stepInTime(move, direction);
   }
 

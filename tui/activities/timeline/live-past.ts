@@ -63,7 +63,7 @@ export class LivePast {
 
   move(move: ReplayMove): void {
     if (this.#player !== null) this.#player.move(move);
-    else if (move === 'reopen' && this.#election !== null)
+    else if (move === 'stage-back' && this.#election !== null)
       this.#openReplay(electionStages(this.#election).length - 1, false);
     else this.#open()?.move(move);
   }

@@ -268,10 +268,20 @@ export class Episodes {
     for (const item of this.#items.slice(Math.max(from, this.#items.length - MAX_JOINED_DISTANCE))) {
       const fact = 'kind' in item ? joinFacts(item.fact, moment.fact) : null;
       if (fact === null || !('kind' in item)) continue;
-      const nodes = item.nodes.map(
-        role => moment.nodes.find(now => now.node === node && role.node === node) ?? role,
+      // The node's own report decides how the moment shows it. The report of another node may find it some steps further.
+      const withOwn = <Of extends { readonly node: number }>(
+        all: readonly Of[],
+        own: readonly Of[] = [],
+      ): readonly Of[] =>
+        all.map(one => (one.node === node ? own.find(other => other.node === node) : undefined) ?? one);
+      const before = item.before && {
+        ...item.before,
+        nodes: withOwn(item.before.nodes, moment.before?.nodes),
+      };
+      this.#repairs.set(
+        node,
+        Object.assign(item, { fact, before, nodes: withOwn(item.nodes, moment.nodes) }),
       );
-      this.#repairs.set(node, Object.assign(item, { fact, nodes }));
       return;
     }
     this.#items.push(moment);

@@ -20,8 +20,7 @@ const BACKLOG_ENTRIES = 10;
 
 export type RepairReport = {
   readonly leader: number;
-} & /** The leader sends the entries after `previous`. `isEarlier`: the node has rejected later ones. */
-(
+} /** The leader sends the entries after `previous`. `isEarlier`: the node has rejected later ones. */ & (
   | { readonly kind: 'offered'; readonly previous: EntryPosition; readonly isEarlier: boolean }
   | DecisionOf<'append-rejected', number>
   /** The node has `own` where the leader has an entry of `leadersTerm`. */
