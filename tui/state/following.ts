@@ -6,7 +6,7 @@
 import type { FollowEnd } from '../../src/cluster/common/actions/action.ts';
 import type { Followed, WriteCopy } from '../../src/cluster/common/actions/followed.ts';
 import type { CommandResult } from '../../src/cluster/control/handle.ts';
-import { nodesToRepair } from '../../src/cluster/control/status/needs-repair.ts';
+import { nodesToRepair } from '../../src/cluster/control/status/node-lag.ts';
 import { keepsOffice } from '../../src/explain/texts/voting.ts';
 import { standsStill } from '../../src/explain/view/status-facts.ts';
 import { addSteps } from './event-lines.ts';

@@ -7,7 +7,7 @@
  */
 import type { Members, RaftReport } from '../../../store/node/trace/reporter.ts';
 import type { Role } from '../../../store/raft/types/ready.ts';
-import type { Fact } from '../reasons/fact.ts';
+import { type Fact, isRepair } from '../reasons/fact.ts';
 
 export interface Standing {
   readonly isUp: boolean;
@@ -38,13 +38,6 @@ const JOINED: ReadonlySet<Fact['kind']> = new Set([
   'vote-refused',
   'follows',
   'compacted',
-  'offered',
-  'append-rejected',
-  'conflict',
-  'deleted',
-  'snapshot-part',
-  'snapshot-accepted',
-  'caught-up',
 ]);
 
 const FRESH: Known = {
@@ -117,16 +110,11 @@ export class History {
       case 'compacted':
         this.#set(node, { compacted: report.index });
         return [{ ...report, nodes }];
-      case 'offered':
-      case 'append-rejected':
-      case 'conflict':
-      case 'deleted':
-      case 'snapshot-part':
-      case 'caught-up':
-        return [{ ...report, nodes }];
       case 'members':
         this.#set(node, { members: report });
         return this.#members === null || this.#known(node).role === 'leader' ? this.#adopt(report) : [];
+      default:
+        return [{ ...report, nodes }];
     }
   }
 
@@ -219,5 +207,6 @@ export class History {
 export function joinFacts(one: Fact, other: Fact): Fact | null {
   if (!('nodes' in one && 'nodes' in other)) return null;
   const isAlike = JSON.stringify({ ...one, nodes: [] }) === JSON.stringify({ ...other, nodes: [] });
-  return isAlike && JOINED.has(one.kind) ? { ...one, nodes: [...one.nodes, ...other.nodes] } : null;
+  const isJoined = JOINED.has(one.kind) || (isRepair(one) && one.kind !== 'snapshot-sent');
+  return isAlike && isJoined ? { ...one, nodes: [...one.nodes, ...other.nodes] } : null;
 }

@@ -14,7 +14,7 @@ import type { Answer } from '../../common/reasons/fact.ts';
 import { messageName } from '../../common/reasons/step-text.ts';
 import { ControlError } from '../../common/rpc/control-error.ts';
 import type { OperatorRequest } from '../../control/node-protocol.ts';
-import { nodesToRepair } from '../../control/status/needs-repair.ts';
+import { nodesToRepair } from '../../control/status/node-lag.ts';
 import type { HeldMessage } from '../../router/held-messages.ts';
 import type { MessageFate } from '../../router/message-tap.ts';
 import type { Router } from '../../router/router.ts';

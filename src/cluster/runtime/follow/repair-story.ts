@@ -27,7 +27,7 @@ export class RepairStory implements Story {
   readonly #offers = new Map<number, number>();
   readonly #facts: Fact[] = [];
   #seenPassages = 0;
-  #hasMatched = false;
+  #hasCaughtUp = false;
 
   constructor(leader: number, behind: readonly number[]) {
     this.#leader = leader;
@@ -36,8 +36,8 @@ export class RepairStory implements Story {
 
   get milestones(): readonly Milestone[] {
     return [
-      { name: 'entries offered', isReached: this.#offers.size > 0 || this.#hasMatched },
-      { name: 'caught up', isReached: this.#hasMatched && this.isComplete },
+      { name: 'entries offered', isReached: this.#offers.size > 0 },
+      { name: 'caught up', isReached: this.#hasCaughtUp && this.isComplete },
     ];
   }
 
@@ -53,7 +53,7 @@ export class RepairStory implements Story {
   hear(node: number, report: RaftReport): void {
     const fact = { ...report, nodes: [node] };
     if (!isRepair(fact) || fact.kind === 'offered') return;
-    if (fact.kind === 'caught-up') this.#hasMatched = this.#behind.delete(node) || this.#hasMatched;
+    if (fact.kind === 'caught-up') this.#hasCaughtUp = this.#behind.delete(node) || this.#hasCaughtUp;
     this.#facts.push(fact);
   }
 

@@ -64,7 +64,7 @@ export const TIME_COMMANDS = {
       '': 'Continues until the next message arrives, and stops time again.',
       TYPE: 'Continues until a message of this type arrives.',
       term: 'Continues until a node changes its term.',
-      event: 'Continues to the next event of the last key command, or of the election.',
+      event: 'Continues to the next event of the last key command, of the election, or of a repair.',
       drop: 'Drops the next message of the last key command, or of the election.',
     },
     examples: ['step', 'step RequestVoteReply', 'step term', 'step event', 'step drop'],
