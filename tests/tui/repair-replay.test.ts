@@ -72,7 +72,7 @@ test('after a heal, the replay compares, deletes and fills the log, and the even
     assert.is(frames.length, said.length, frames.map(ringWords).join('\n'));
     for (const [at, sentence] of said.entries()) assert.match(ringWords(frames[at] ?? ''), sentence);
     const [first = '', , , compared = '', deleted = '', filled = ''] = frames;
-    assert.match(compared, /Log compared: entry \d+/);
+    assert.match(compared, /Log compared: \d+/);
     assert.is(logOf(compared, 0), logOf(first, 0).replaceAll('?', ''));
     assert.not.match(compared, 'deletes');
     assert.match(logOf(deleted, 0), /^\d+✕+$/);

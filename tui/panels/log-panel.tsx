@@ -64,7 +64,7 @@ function legendOf(isWide: boolean, mark: string | null): string {
 }
 
 const markText = ({ kind, from, to }: RepairMark): string =>
-  `${kind}: ${from === to ? `entry ${from}` : `${from}–${to}`}`;
+  `${kind}: ${from === to ? from : `${from}–${to}`}`;
 
 function Logs({ status }: { readonly status: ClusterStatus }) {
   const state = useAppState();

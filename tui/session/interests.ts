@@ -8,6 +8,7 @@ import type { WantedFates } from '../activities/fate-watch.ts';
 import type { FollowInterest } from '../activities/follow-watch.ts';
 import type { WatchedKeys } from '../activities/store-watch.ts';
 import { isShown } from '../layout/screen-layout.ts';
+import { willStandStill } from '../state/expected-speed.ts';
 import { isGuided } from '../state/guided.ts';
 import { selectedKey } from '../state/lists/key-list.ts';
 import { hasOverviewRoom, isOverview } from '../state/overview.ts';
@@ -46,8 +47,11 @@ export function followInterestOf(state: State): FollowInterest {
 }
 
 /** While time is slow or stands still, the ring shows an election as it happens. The tour and a lesson record their own elections. */
-export const replaysElections = (state: State): boolean =>
-  hasOverviewRoom(state) && !isGuided(state) && ((state.present ?? state).status?.speed ?? 1) === 1;
+export function replaysElections(state: State): boolean {
+  const { status } = state.present ?? state;
+  const isSlowed = status !== null && ((status.speed ?? 1) !== 1 || willStandStill(status, state.jobs));
+  return hasOverviewRoom(state) && !isGuided(state) && !isSlowed;
+}
 
 export function wantedFatesOf(state: State): WantedFates | null {
   const { status, events } = state.present ?? state;

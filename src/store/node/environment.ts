@@ -4,10 +4,11 @@
  * @module
  */
 
-import type { EntryPosition, StepDownReason } from '../raft/types/decision.ts';
+import type { StepDownReason } from '../raft/types/decision.ts';
 import type { RaftId } from '../raft/types/ids.ts';
 import type { NodeIndex } from './peer-id.ts';
 import type { Outcome } from './requests/outcome.ts';
+import type { RepairEvent } from './trace/repair-watch.ts';
 import type { RaftReport } from './trace/reporter.ts';
 import type { Trace } from './trace/trace.ts';
 import type { Frame } from './wire/frame.ts';
@@ -30,10 +31,7 @@ export type DriverEvent =
   | { readonly code: 'state-differs'; readonly index: number; readonly nodes: readonly number[] }
   /** The data in memory does not match its hash. */
   | { readonly code: 'data-damaged'; readonly index: number }
-  /** The node has deleted the end of its log, because the leader has other entries there. */
-  | { readonly code: 'entries-deleted'; readonly first: EntryPosition; readonly last: EntryPosition }
-  /** The node had fallen behind. Its log has grown by `entries`, and ends at `index`. */
-  | { readonly code: 'caught-up'; readonly entries: number; readonly index: number }
+  | RepairEvent
   | { readonly code: 'snapshot-made'; readonly index: number }
   | { readonly code: 'snapshot-installed'; readonly index: number; readonly bytes: number }
   | { readonly code: 'snapshot-sent'; readonly index: number; readonly to: number }

@@ -4,7 +4,13 @@
  * @module
  */
 import { isPassable } from '../../../contract/link-faults.ts';
-import type { ClusterStatus, FollowerProgress, NodeLag, NodeStatus, RaftStatus } from '../../../contract/status/status.ts';
+import type {
+  ClusterStatus,
+  FollowerProgress,
+  NodeLag,
+  NodeStatus,
+  RaftStatus,
+} from '../../../contract/status/status.ts';
 
 /** Returns the leader's view of a node. While a node replaces its former self, the new member is the learner. */
 export const progressOf = ({ progress }: RaftStatus, node: number): FollowerProgress | undefined =>

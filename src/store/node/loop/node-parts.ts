@@ -91,7 +91,7 @@ export function assembleParts(
   const watch = new ElectionWatch(electionTicks, () => environment.random(), electionTicksMax);
   const raft = createRaft(options, given, watch);
   const clock = { tick: 0 };
-  const repairs = new RepairWatch({ raft, environment, clock, options });
+  const repairs = new RepairWatch({ raft, environment, clock, options, nowMs: () => pacedMsOf(environment) });
   const reporter = new Reporter(raft, repairs, report => environment.report?.(report));
   const decisions = new DecisionLog(epoch, reporter);
   raft.listener = decisions;

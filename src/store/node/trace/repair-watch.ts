@@ -9,7 +9,6 @@
 import type { Raft } from '../../raft/raft.ts';
 import type { Decision, DecisionOf, EntryPosition } from '../../raft/types/decision.ts';
 import type { AppendEntries, Heartbeat } from '../../raft/types/message.ts';
-import { type Environment, pacedMsOf } from '../environment.ts';
 import { nodeOf } from '../peer-id.ts';
 import type { SnapshotChunk } from '../wire/messages.ts';
 
@@ -32,9 +31,17 @@ export type RepairReport = {
   | { readonly kind: 'caught-up'; readonly entries: number; readonly index: number }
 );
 
+export type RepairEvent =
+  /** The node has deleted the end of its log, because the leader has other entries there. */
+  | { readonly code: 'entries-deleted'; readonly first: EntryPosition; readonly last: EntryPosition }
+  /** The node had fallen behind. Its log has grown by `entries`, and ends at `index`. */
+  | { readonly code: 'caught-up'; readonly entries: number; readonly index: number };
+
 interface Parts {
   readonly raft: Raft;
-  readonly environment: Environment;
+  readonly environment: { readonly report?: (report: RepairReport) => void; event(event: RepairEvent): void };
+  /** The clock by which the node waits for messages. */
+  readonly nowMs: () => number;
   readonly clock: { readonly tick: number };
   readonly options: {
     readonly electionTicks: number;
@@ -72,8 +79,8 @@ export class RepairWatch {
 
   /** Call this for each sign of life of a leader. A paused node counts no ticks, so only the clock shows its absence. */
   contact(isNewLeader = false): void {
-    const { clock, options, environment } = this.#parts;
-    const silentMs = pacedMsOf(environment) - this.#heardMs;
+    const { clock, options, nowMs } = this.#parts;
+    const silentMs = nowMs() - this.#heardMs;
     this.#heardMs += silentMs;
     if (isNewLeader || silentMs >= options.electionTicks * options.tickMs)
       this.#isBackUntil = clock.tick + options.electionTicks;
