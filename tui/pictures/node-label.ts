@@ -152,8 +152,8 @@ export function labelRows(
     special === null && isTimerTelling && cells >= MIN_TIMER_CELLS ? timerSpan(view, node, cells) : null;
   const condition = special ?? timerIn(isTall ? width : width - 1) ?? span('');
   const role = span(look.word, isPlain ? 'dim' : look.style);
-  // The glyph says that a node is a follower, so a low label leaves the word out.
-  const second = value ?? (isPlain ? condition : role);
+  // The glyph names the role, so a low label leaves out the word of a follower, and a word that would be cut.
+  const second = value ?? (isPlain || look.word.length >= width ? condition : role);
   const details = (isTall ? [value, termIn(width), condition] : [second])
     .filter(one => one !== null)
     .filter(({ text }) => text !== '' && (isTall || text !== condition.text || text.length <= width))
