@@ -82,4 +82,38 @@ test('jitter does not keep the window small', () =>
     await run(cluster, 'delay 0 2 1ms 200ms', 'revive 2', 'expect converged within 3s');
   }));
 
+for (const needs of ['log', 'snapshot'] as const) {
+  test(`the ${needs} still fills a link whose round trip rises during the transfer`, () =>
+    withVirtualCluster(
+      { config: { ...config, snapshotEntries: needs === 'log' ? 10_000 : 300 } },
+      async cluster => {
+        await miss(cluster, '2', needs);
+        await run(
+          cluster,
+          'bandwidth 0 2 200kB/s',
+          'delay 0 2 40ms',
+          'revive 2',
+          'wait 1s',
+          'delay 0 2 280ms',
+        );
+        await run(cluster, 'expect converged within 7s');
+      },
+    ));
+}
+
+test('copies of lost entries do not flood a narrow link after a node has caught up', () =>
+  withVirtualCluster({ config }, async cluster => {
+    await run(cluster, 'transfer 0', 'wait until converged', 'kill 2');
+    for (let key = 0; key < 40; key++) await cluster.put('hot', 'v'.repeat(1_250));
+    const sentBytes = async (): Promise<number> =>
+      (await cluster.status()).links.find(({ from, to }) => from === 0 && to === 2)?.counters.bytes ?? 0;
+    const before = await sentBytes();
+    await run(cluster, 'wait 1s', 'bandwidth 0 2 10kB/s', 'loss 0 2 0.1', 'loss 2 0 0.1', 'revive 2');
+    for (let round = 0; round < 60; round++)
+      await Promise.all([cluster.execute(`via 2 set hot ${'v'.repeat(1_250)}`), sleep(500)]);
+    await run(cluster, 'expect converged within 1s');
+    const bytes = (await sentBytes()) - before;
+    assert.ok(bytes < 3 * 100 * 1_250, `${bytes} bytes for 100 values`);
+  }));
+
 test.run();

@@ -7,7 +7,8 @@
  * - **A proven loss** refills the budget, but only when the peer has answered something that was first sent after the last refill. The copies
  *   before that refill have then left the link, so they cannot pile up, even while the loss lasts.
  *
- * A full budget is what the link has delivered in the last election timeout. So any link carries it within that time, however slow the link is.
+ * A full budget is what the link has delivered in the last election timeout, so the link carries it within that time. An idle link gets a
+ * minimum, which is lower if the link has proven narrow.
  *
  * @module
  */
@@ -16,6 +17,7 @@ const MIN_SIZE_BYTES = 64 * 1024;
 const SHARE_OF_DELIVERED = 1 / 8;
 
 export class ResendBudget {
+  #minBytes = MIN_SIZE_BYTES;
   #sizeBytes = MIN_SIZE_BYTES;
   #periodBytes = 0;
   #lastPeriodBytes = 0;
@@ -43,9 +45,16 @@ export class ResendBudget {
     this.#bytes = Math.min(this.#sizeBytes, this.#bytes + SHARE_OF_DELIVERED * bytes);
   }
 
+  /** @param bytes what fills the link; infinite if that is unknown */
+  fitTo(bytes: number): void {
+    this.#minBytes = Math.min(MIN_SIZE_BYTES, bytes);
+    this.#sizeBytes = Math.min(this.#sizeBytes, bytes);
+    this.#bytes = Math.min(this.#bytes, bytes);
+  }
+
   /** Call this once per election timeout. */
   resize(): void {
-    this.#sizeBytes = Math.max(MIN_SIZE_BYTES, this.#periodBytes);
+    this.#sizeBytes = Math.max(this.#minBytes, this.#periodBytes);
     this.#bytes = Math.min(this.#bytes, this.#sizeBytes);
     this.#lastPeriodBytes = this.#periodBytes;
     this.#periodBytes = 0;
