@@ -110,11 +110,13 @@ export class Resender {
   #resendWrites(isLossy: boolean): void {
     const { raft, machine, clock, proposer, proposals, outbox, options } = this.#parts;
     const { id: from, leader: to } = raft;
-    if (machine.level < PROPOSE_QUERY_LEVEL) proposals.assumeLoss(to, isLossy, clock.tick);
-    else
+    const canAsk = machine.level >= PROPOSE_QUERY_LEVEL;
+    if (canAsk)
       for (const copy of proposals.toAskAbout(to, isLossy))
         outbox.add({ type: 'ProposeQuery', from, to, term: 0, epoch: options.epoch, ...copy });
-    proposer.resendForwarded(this.#writes.hasBackedOff(isLossy), isLossy);
+    else proposals.assumeLoss(to, clock.tick);
+    // Without queries, only a copy repairs a loss soon.
+    proposer.resendForwarded(this.#writes.hasBackedOff(isLossy), isLossy || !canAsk);
   }
 
   /** Takes the reply to a clock query, which may have been a probe. */

@@ -222,9 +222,9 @@ export class Proposals {
       .toArray();
   }
 
-  /** Replaces the queries for a leader that may not know them: a batch counts as lost after an election timeout, which doubles each time. */
-  assumeLoss(leader: RaftId, isLossy: boolean, nowTick: number): void {
-    for (const flight of this.#withoutCopies(leader, isLossy))
+  /** Replaces the queries for a leader that may not know them: a large batch counts as lost after an election timeout, which doubles each time. */
+  assumeLoss(leader: RaftId, nowTick: number): void {
+    for (const flight of this.#withoutCopies(leader, true))
       if (flight.notBeforeTick <= nowTick) this.#requeue(flight, nowTick);
   }
 

@@ -46,4 +46,12 @@ test('below format level 15, a follower sends no query, and repeats a lost large
   assert.equal([b.sent('ProposeQuery'), copiesOf(b)], [[], 2]);
 });
 
+test('below format level 15, a follower repeats a lost write of medium size long before an election timeout', () => {
+  const { script, b } = withLeader({ level: 14 });
+  const loss = script.drop({ type: 'Propose' });
+  const write = b.write(['append', 'k', 'v'.repeat(8_000)]);
+  loss.end();
+  assert.ok(script.until(() => write.state === 'done') < ELECTION_MS / 2);
+});
+
 test.run();
