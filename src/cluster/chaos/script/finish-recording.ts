@@ -73,7 +73,8 @@ const withoutKeys = (lines: readonly DraftLine[], { keys }: OtherWrites): readon
 export async function withEnding(draft: Draft, { isViolated, reader, otherWrites }: Ending): Promise<Draft> {
   const others = await otherWrites(draft.lines.flatMap(({ keys = [] }) => keys));
   const has = (text: string): boolean => draft.lines.some(line => line.text === text);
-  const isChecked = draft.lines.at(-1)?.text === LINEARIZABLE || has('expect not linearizable');
+  const last = draft.lines.findLast(({ text }) => !text.startsWith('wait '))?.text;
+  const isChecked = last === LINEARIZABLE || has('expect not linearizable');
   const history: DraftLine = {
     text: LINEARIZABLE,
     role: 'history',

@@ -251,6 +251,11 @@ test('a stale read stays an expectation that fails', async () => {
   assert.is((await simulated(script, 1)).failure?.command, 'expect linearizable');
 });
 
+test('a session that ends with the check of its history and a pause gets no second check', async () => {
+  const { script } = await exported(typing('put a 1', 'get a', 'expect linearizable', 'wait 1s'));
+  assert.is(script.match(/^expect linearizable$/gm)?.length, 1);
+});
+
 test('a check that has failed in the session fails in the script', async () => {
   const { script } = await exported(typing('kill 0,1', 'expect available within 1s'));
   assert.is((await simulated(script, 1)).failure?.command, 'expect available within 1s');
