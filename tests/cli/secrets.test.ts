@@ -402,7 +402,7 @@ for (const [name, runs] of Object.entries(RUNS)) {
 
 test('a recorded script keeps its commands and loses their passwords', () => {
   const lines = readFileSync(join(place.folder, 'recorded.chaos'), 'utf8');
-  assert.match(lines, /put a \S*\*\*\*.*\n(?:wait .*\n)?.*redis AUTH \*+\n/);
+  assert.match(lines, /put a \S*\*\*\*.*\n(?:wait .*\n)?.*try AUTH \*+\n/);
   assert.not.match(lines, MARK);
 });
 
