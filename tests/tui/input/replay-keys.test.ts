@@ -18,7 +18,6 @@ function tap(user: User, name: string, times = 1): readonly string[] {
 test('the same keys work in a trace, in the past, after f and in a slow replay', () => {
   const moves = {
     right: 'step-on',
-    left: 'step-back',
     ']': 'step-on',
     '[': 'step-back',
     '*': 'faster',
@@ -34,6 +33,9 @@ test('the same keys work in a trace, in the past, after f and in a slow replay',
     const user = (): User => new User({}, { cursor, view: 'overview' });
     for (const [key, move] of Object.entries(moves))
       assert.equal(tap(user(), key, 3), Array(3).fill(move), key);
+    // The arrow does not leave a slow replay.
+    const isReplay = 'cause' in cursor && cursor.cause === 'slow-replay';
+    assert.equal(tap(user(), 'left'), [isReplay ? 'stage-back' : 'step-back']);
     assert.match(user().rows()[0] ?? '', /PAST .*, paused$/);
     assert.match(user().press('enter').screen(), 'Node 0');
   }
