@@ -23,8 +23,12 @@ function transfer(bytes: number, { bytesPerSecond, roundTripMs = () => 1, syncMs
     events.splice(events.findLastIndex(event => event.atMs <= atMs) + 1, 0, { atMs, run });
   let [nowMs, busyUntilMs, queueMs] = [0, 0, 0];
 
-  function follow(): void {
-    const window = new SendWindow(ELECTION_MS / TICK_MS, 0, () => [...active]);
+  /** Each follower has a clock of its own, as chunks and entries have. */
+  function follow(aheadTicks: number): void {
+    const window = new SendWindow(ELECTION_MS / TICK_MS, 0, {
+      windows: () => [...active],
+      now: () => Math.floor(nowMs / TICK_MS),
+    });
     const unsynced: { bytes: number; sentAt: number; inflightBytes: number }[] = [];
     let [sent, acknowledged, isSyncing] = [0, 0, false];
     const sync = (): void => {
@@ -37,7 +41,7 @@ function transfer(bytes: number, { bytesPerSecond, roundTripMs = () => 1, syncMs
         acknowledged += bytes;
         window.acknowledged(
           { ...last, bytes, messages: batch.length, awaitsDisk: syncMs > 0 },
-          nowMs / TICK_MS,
+          nowMs / TICK_MS + aheadTicks,
         );
         isSyncing = false;
         sync();
@@ -49,7 +53,11 @@ function transfer(bytes: number, { bytesPerSecond, roundTripMs = () => 1, syncMs
       while (sent < bytes && sent - acknowledged < window.bytes) {
         const size = Math.min(window.messageBytes, bytes - sent);
         sent += size;
-        const message = { bytes: size, sentAt: nowMs / TICK_MS, inflightBytes: sent - acknowledged };
+        const message = {
+          bytes: size,
+          sentAt: nowMs / TICK_MS + aheadTicks,
+          inflightBytes: sent - acknowledged,
+        };
         busyUntilMs = Math.max(busyUntilMs, nowMs) + (1000 * size) / bytesPerSecond;
         queueMs = Math.max(queueMs, busyUntilMs - nowMs);
         at(busyUntilMs + roundTripMs(nowMs), () => {
@@ -62,7 +70,8 @@ function transfer(bytes: number, { bytesPerSecond, roundTripMs = () => 1, syncMs
     send();
   }
 
-  for (let follower = 0; follower < followers; follower++) at(1000 * follower, follow);
+  for (let follower = 0; follower < followers; follower++)
+    at(1000 * follower, () => follow(6_000 * follower));
   for (let event = events.shift(); event !== undefined; event = events.shift()) {
     nowMs = event.atMs;
     event.run();
@@ -98,6 +107,12 @@ for (const rate of [1e4, 1e5, 1e6, 1e7]) {
 test('followers that share a link do not take the queue of each other for distance', () => {
   const { queueMs } = transfer(3e6, { bytesPerSecond: 1e5, followers: 4, syncMs: 1 });
   assert.ok(queueMs < 2 * ELECTION_MS, `${queueMs} ms`);
+});
+
+test('two followers fill a link again after it has become longer', () => {
+  const roundTripMs = (ms: number): number => (ms < 2000 ? 1 : 250);
+  const { seconds } = transfer(1e7, { bytesPerSecond: 1e6, followers: 2, roundTripMs });
+  assert.ok(seconds < 24, `${seconds} s`);
 });
 
 test('32 MiB need at most seven round trips on a long and wide link', () => {
