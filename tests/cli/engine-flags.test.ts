@@ -74,23 +74,26 @@ if (isMeasured(process.versions.node)) {
     }
   });
 
-  test('growing data start few full collections in a thread, unless memory is short', () => {
+  test('growing data start few full collections in a thread, unless memory is short or the user limits the heap', () => {
     const thread = `const chunks = [], recent = [];
       for (let n = 0; n < 150; n++) {
         chunks.push(new Uint8Array(2 ** 20));
         for (let object = 0; object < 20_000; object++) recent[object % 100] = { object };
       }`;
-    const collections = (allowedBytes: number): number => {
+    const collections = (allowedBytes: number, flag = '--no-incremental-marking'): number => {
       const program = `${load('cli/serve/engine-flags.ts')}.setEngineFlags(3, undefined, ${allowedBytes});
         const { Worker } = await import('node:worker_threads');
         new Worker(${JSON.stringify(thread)}, { eval: true, execArgv: [], resourceLimits: { maxYoungGenerationSizeMb: 4 } });`;
-      const words = ['--trace-gc', '--no-incremental-marking', '--input-type=module', '-e', program];
+      const words = [flag, '--trace-gc', '--input-type=module', '-e', program];
       const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', timeout: HANG_MS });
       assert.is(stderr, '');
       return stdout.split('Mark-Compact').length - 1;
     };
     const [roomy, short] = [collections(3 * 2 ** 30), collections(2 * 2 ** 30)];
     assert.ok(roomy < short, `${roomy} collections with much memory, ${short} with little`);
+    const limit = '--max-old-space-size=32';
+    const limited = collections(3 * 2 ** 30, limit);
+    assert.ok(limited < 3 * collections(2 * 2 ** 30, limit), `${limited} collections with a heap limit`);
   });
 
   test('TurboFan takes a hot function over, but only when the run has proved long', () => {

@@ -43,6 +43,8 @@ const RARE_COLLECTION_FLAGS = '--initial-old-space-size=64 --external-memory-acc
 /** Memory per thread from which the further garbage fits. */
 const ROOMY_BYTES = 2 ** 30;
 
+/** With a heap limit of the user, the data may exceed V8's global limit. V8 would then collect without a pause. */
+const HEAP_FLAG = /max.(old.space|heap).size/;
 const COMPILER_FLAG = /jitless|lite.mode|maglev|turbofan|no.opt\b|optimizing.compilers/;
 
 /** Processor time of the process after which a run counts as long. Five nodes need it for about 100,000 writes. */
@@ -52,10 +54,12 @@ const CHECK_MS = 1_000;
 export const isMeasured = (nodeVersion: string): boolean =>
   MEASURED_VERSIONS.includes(nodeVersion.split('.')[0] ?? '');
 
+const isGiven = (flag: RegExp): boolean =>
+  flag.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '));
+
 /** The user's own choice of compilers counts. With `--jitless`, TurboFan would even crash the process. */
 const hasUsualCompilers = (): boolean =>
-  Boolean(Reflect.get(process.config.variables, 'v8_enable_maglev')) &&
-  !COMPILER_FLAG.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '));
+  Boolean(Reflect.get(process.config.variables, 'v8_enable_maglev')) && !isGiven(COMPILER_FLAG);
 
 /** Call this before any thread starts. */
 export function setEngineFlags(
@@ -65,7 +69,8 @@ export function setEngineFlags(
 ): void {
   if (!isMeasured(process.versions.node) || !hasUsualCompilers()) return;
   replaceMemoryReducer();
-  if (allowedBytes >= nodeThreads * ROOMY_BYTES) setFlagsFromString(RARE_COLLECTION_FLAGS);
+  if (allowedBytes >= nodeThreads * ROOMY_BYTES && !isGiven(HEAP_FLAG))
+    setFlagsFromString(RARE_COLLECTION_FLAGS);
   const isMany = nodeThreads >= MANY_NODE_THREADS;
   setFlagsFromString(`${COMMON_FLAGS} ${isMany ? COLD_FLAGS : FEW_THREADS_FLAGS}`);
   if (!isMany) return;
