@@ -156,8 +156,7 @@ const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => 
   if (flags.report !== undefined) {
     const page = writeReports(flags.report, results);
     const junit = basename(writeRunJunit(flags.report, cases));
-    const remark =
-      junit === 'junit.xml' ? '' : ` (with ${junit}, because another program has written junit.xml)`;
+    const remark = junit === 'junit.xml' ? '' : ` (with ${junit}, because junit.xml is that of raftkv try)`;
     if (!flags.json) print(`report: ${page}${remark}`);
   }
   if (interrupt.signal.aborted) process.exitCode = EXIT_INTERRUPTED;
