@@ -156,6 +156,24 @@ if (!hasBrowser()) {
     await page.close();
   });
 
+  test('the step in which a follower deletes entries crosses them out, also beyond the end of the leader', async () => {
+    const writes = [...'abcd'].map(name => `as ${name} start via 0 put ${name} 1\nwait 20ms\n`).join('');
+    const page = await open(
+      pageOfScript(
+        `nodes 3\ntransfer 0\nwait until converged\nisolate 0\n${writes}wait until leader is not 0\nwait 8s\nheal\nwait until converged\n`,
+      ),
+    );
+    const step = page.getByRole('button', { name: /n0 deletes entries/ });
+    const [, first, last] = /entries (\d+)–(\d+)/.exec((await step.textContent()) ?? '') ?? [];
+    await step.click();
+    const crossed = page.locator('#logs tbody tr').first().getByText('✕');
+    assert.is(await crossed.count(), Number(last) - Number(first) + 1);
+    assert.is(await crossed.first().getAttribute('title'), `entry ${first} is deleted`);
+    await page.click('#on');
+    assert.is(await page.locator('#logs').getByText('✕').count(), 0);
+    await page.close();
+  });
+
   test('a tour goes from text to text, and shows each result below its explanation', async () => {
     const page = await openTrace([
       tourAt(1, 'reading', { caption: 'First.' }),

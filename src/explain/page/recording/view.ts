@@ -28,6 +28,8 @@ export interface NodeView {
   /** A snapshot covers the entries before this one. */
   readonly first: number;
   readonly last: number;
+  /** Where the log ended before the node deleted entries at this moment. */
+  readonly deletedTo?: number | undefined;
   readonly commit: number;
   /** Remaining sixths of the election timeout; null: unknown, or no timeout. */
   readonly timer: number | null;

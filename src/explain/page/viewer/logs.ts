@@ -27,7 +27,10 @@ export interface LogDetails<Shown extends View> {
 
 const PLAIN: LogDetails<View> = {
   contentOf: ({ nodes }) => nodes,
-  columnsOf: ({ nodes }, width) => logColumns(nodes, { width, foldWidth: FOLD_EM, widthOf: () => CELL_EM }),
+  columnsOf({ nodes }, width) {
+    const logs = nodes.map(node => ({ ...node, last: Math.max(node.last, node.deletedTo ?? 0) }));
+    return logColumns(logs, { width, foldWidth: FOLD_EM, widthOf: () => CELL_EM });
+  },
   cellOf: logCell,
 };
 
@@ -114,6 +117,8 @@ export function logCell(node: NodeView, index: number, { leader }: View): HTMLEl
   const term = termIn(node, index);
   if (index < node.first)
     return html('span', { class: 'packed', title: `entry ${index} of the snapshot` }, '·');
+  if (index > node.last && index <= (node.deletedTo ?? 0))
+    return html('span', { class: 'differs', title: `entry ${index} is deleted` }, '✕');
   if (term === null) return html('span', { class: index <= node.last ? 'packed' : '' });
   const leaders = leader === null ? null : termIn(leader, index);
   const differs = leaders !== null && leaders !== term;

@@ -102,6 +102,13 @@ const touch = matchMedia('(pointer: coarse)');
 const beginning = texts[0] ?? 0;
 let shownAt = -1;
 
+/** Within a repair, a log that has become shorter has deleted its end. */
+function withDeletions(at: number, now: View): View {
+  if (at === 0 || !moments.notesAt(at).some(([kind]) => kind === 'repair')) return now;
+  const ends = new Map(moments.at(at - 1).nodes.map(({ node, last }) => [node, last]));
+  return { ...now, nodes: now.nodes.map(node => ({ ...node, deletedTo: ends.get(node.node) })) };
+}
+
 function show(at: number, isPlaying: boolean): void {
   const arrows = arrowsOf(moments, at);
   const now = moments.at(at);
@@ -110,7 +117,7 @@ function show(at: number, isPlaying: boolean): void {
   showWords(at, now, isPlaying);
   const { clientWidth, clientHeight } = byId('ring');
   ring.show(now, arrows, isOneOn && !stillness.matches, clientWidth / Math.max(1, clientHeight));
-  logs.show(now);
+  logs.show(withDeletions(at, now));
   const { endMs } = moments;
   timeline.show({ nodes: recording.nodes, changes, marksMs, nowMs: now.atMs, endMs, lengthMs: endMs });
   byId('clock').textContent = `${clock(now.atMs)} of ${clock(moments.endMs)}`;
