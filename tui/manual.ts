@@ -303,7 +303,7 @@ The screen has one time cursor, and shows nothing from after it. The cluster kee
 
 The header then says \`PAST\`, how far back the cursor is, and whether it plays. [The same keys](#in-the-past) work in each case: \`P\` pauses and plays, and \`[\`, \`]\` or the arrows step. Escape returns to the present. A command or a fault returns first, and then acts.
 
-The past reaches ten minutes back. It has the stages of each replay, and the first twelve keys. The Clients and Session panels, and the keys in the view with tables, have no past. They are dimmed, and say that they show the present.
+The past reaches ten minutes back. It has the stages of each replay, and the first twelve keys. The Clients and Session panels, and the keys in the view with tables, have no past, and stay empty there.
 
 \`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay opens at the first leader. The Nodes panel says what the nodes have just reported, such as a vote. A replay lacks keys, throughput, latency and election timers. A trace from \`raftkv sim\` also lacks link faults. A trace of 0.14.0 or older does not say who is a candidate, or which votes have arrived. Several runs in one file play one after the other.
 

@@ -54,7 +54,7 @@ test('a waiting call has one line, and the key bar says how to cancel it', () =>
 });
 
 test('the ring shows the direction of a link that is cut only one way', () => {
-  const cursor = { atMs: 0, endMs: 1, position: 1, events: 1, isPlaying: false, speed: 1 };
+  const cursor = { atMs: 0, endMs: 1, isPlaying: false, speed: 1 };
   const markOf = (...drops: readonly (readonly [number, number, number])[]): string | undefined => {
     const rows = new User({ drops }, { view: 'overview', cursor }).rows();
     return /✕[▸◂▾▴]?/.exec(rows.map(row => row.slice(0, 52)).join())?.[0];

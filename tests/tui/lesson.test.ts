@@ -76,11 +76,11 @@ test('a script that a command starts never waits, and its trace has its texts', 
   );
   const events = readTrace(trace);
   const replay = new Replay(events);
-  assert.is(replay.lesson?.introduction, 'The plan.', 'a replay opens with the introduction');
+  assert.is(replay.scene.lesson?.introduction, 'The plan.', 'a replay opens with the introduction');
   const texts = new Set<string>();
   replay.moveTo(0);
   for (const _ of events) {
-    if (replay.lesson !== null) texts.add(`${replay.lesson.introduction} ${replay.lesson.caption}`);
+    if (replay.scene.lesson) texts.add(`${replay.scene.lesson.introduction} ${replay.scene.lesson.caption}`);
     replay.step(1);
   }
   assert.equal([...texts], ['The plan. ', 'The plan. First.', 'The plan. Second.', 'The plan. The moral.']);

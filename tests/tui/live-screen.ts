@@ -4,7 +4,7 @@
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Cluster } from '../../src/index.ts';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
 import { LivePast } from '../../tui/activities/timeline/live-past.ts';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.ts';
 import { LiveCluster } from '../../tui/session/live-cluster.ts';
@@ -30,7 +30,7 @@ export class LiveScreen {
   readonly #past = new LivePast(event => this.#happen(event));
 
   /** @param traceFile if given, the tour plays on `cluster`, and writes its captions to this file */
-  constructor(cluster: Cluster, columns: number, rows: number, traceFile: string | null = null) {
+  constructor(cluster: ClusterHandle, columns: number, rows: number, traceFile: string | null = null) {
     const state = stateWith([], { columns, rows });
     const facts = { ...state.facts, isTraced: traceFile !== null };
     this.#store = new StateStore({ ...state, facts, view: 'overview' });

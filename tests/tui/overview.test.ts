@@ -396,8 +396,6 @@ test('the past keeps the ring, and has no later values', () => {
   const replay = {
     atMs: 0,
     endMs: 1,
-    position: 0,
-    events: 1,
     isPlaying: false,
     speed: 1,
     isLive: true,

@@ -3,6 +3,7 @@ import '../helpers/virtual/clock.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
 import type { Cluster } from '../../src/index.ts';
 import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 import { LiveScreen } from './live-screen.ts';
@@ -19,11 +20,12 @@ const writes = (count: number): readonly string[] => Array(count).fill('incr cou
 const withScreen = (
   nodes: number,
   use: Use,
-  { columns = 120, rows = 36, snapshotEntries = 50_000 } = {},
+  { columns = 120, rows = 36, snapshotEntries = 50_000, statusLateMs = 0 } = {},
 ): Promise<void> =>
   withVirtualCluster({ nodes, config: { snapshotEntries } }, async cluster => {
     await run(cluster, 'wait until leader', 'transfer 0', 'put x first', 'wait until converged');
-    await using screen = new LiveScreen(cluster, columns, rows);
+    const handle = statusLateMs === 0 ? cluster : withLateStatus(cluster, statusLateMs);
+    await using screen = new LiveScreen(handle, columns, rows);
     await screen.shows(/writable/);
     await use(screen, cluster);
   });
@@ -49,6 +51,23 @@ async function stages(screen: LiveScreen): Promise<readonly string[]> {
     if (screen.state.cursor?.stage?.at === frames.length) frames.push(screen.text());
   return frames;
 }
+
+async function stepToEnd(screen: LiveScreen): Promise<void> {
+  for (let presses = 0; !screen.text().includes('That was the last step'); presses++) {
+    assert.ok(presses < 8, screen.text());
+    screen.press('.');
+    await screen.untilAnswered();
+  }
+}
+
+/** On a busy machine, the values of the nodes can overtake their status. */
+const withLateStatus = (cluster: Cluster, lateMs: number): ClusterHandle => ({
+  execute: (line, sender) => cluster.execute(line, sender),
+  status: async () => sleep(lateMs, await cluster.status()),
+  subscribe: (listener, everyMs) =>
+    cluster.subscribe(status => void sleep(lateMs, status).then(listener), everyMs),
+  stop: () => cluster.stop(),
+});
 
 /** Returns the cells of a node in the Log panel, without their boxes. */
 const logOf = (frame: string, node: number): string =>
@@ -98,6 +117,27 @@ test('the past shows no later reply and no later value', () =>
     assert.match(screen.text(), 'all links are perfect');
   }));
 
+test('the panels without a past show nothing of the present there', () =>
+  withScreen(3, async screen => {
+    await screen.reply('get x');
+    screen.press('V');
+    screen.press('7');
+    await screen.reply('put later 1');
+    await screen.shows(/later +1 B/);
+    for (const [digit, ofPresent] of [
+      ['7', /later +1 B|keys on n/],
+      ['8', /no script/],
+      ['0', /no clients/],
+    ] as const) {
+      if (digit !== '7') screen.press(digit);
+      await screen.shows(ofPresent);
+      screen.press('{');
+      assert.match(screen.text(), 'not recorded');
+      assert.not.match(screen.text(), ofPresent);
+      screen.press('escape');
+    }
+  }));
+
 test('the event about a partition names all nodes that are lost', () =>
   withScreen(5, async (screen, cluster) => {
     await run(cluster, 'partition 0,1 | 2,3,4');
@@ -110,15 +150,56 @@ test('while time stands still, the full stop follows the repair in a few steps',
     await screen.reply('speed 0');
     await screen.reply('heal');
     await screen.shows(/TIME STANDS STILL/);
-    for (let presses = 0; !screen.text().includes('That was the last step'); presses++) {
-      assert.ok(presses < 8, screen.text());
-      screen.press('.');
-      await screen.untilAnswered();
-    }
+    await stepToEnd(screen);
     const steps = screen.eventLines.filter(({ kind }) => kind === 'step').map(({ text }) => text);
     assert.match(steps.join('\n'), /offers n0[\s\S]*n0 deletes entr[\s\S]*n0 has the log/);
     assert.match(screen.text(), /repair +✓ entries offered +✓ caught up/);
   }));
+
+test('a heal that follows P at once starts no replay, and the steps go on in the present', () =>
+  withScreen(5, async (screen, cluster) => {
+    await diverge(screen, cluster);
+    screen.press('P');
+    screen.press('H');
+    await screen.untilAnswered();
+    await stepToEnd(screen);
+    // Time runs again, so that a recording of the repair would end.
+    screen.press('space');
+    for (let waitedMs = 0; waitedMs < 8_000; waitedMs += 100) {
+      assert.is(screen.state.cursor, null, screen.text());
+      await sleep(100);
+    }
+    assert.match(repairs(screen).join(), 'n0 deletes');
+  }));
+
+test('while the user steps, a node shows a value only beside a log that has its entry', () =>
+  withScreen(
+    3,
+    async (screen, cluster) => {
+      await diverge(screen, cluster);
+      await screen.reply('speed 0');
+      await screen.reply('heal');
+      await screen.shows(/old first/);
+      const [frame] = await Promise.all([
+        screen.until('the value on n0', text => !/old first|≠first/.test(text)),
+        stepToEnd(screen),
+      ]);
+      assert.is(logOf(frame, 0), logOf(frame, 1), frame);
+    },
+    { statusLateMs: 1_500 },
+  ));
+
+test('the labels of ten nodes in three islands stay whole and apart on the smallest screen', () =>
+  withScreen(
+    10,
+    async (screen, cluster) => {
+      await run(cluster, 'del x', 'partition 0,1,2 | 3,4,5 | 6,7,8,9');
+      const frame = await screen.shows(/(?:◌n\d[\s\S]*){10}/);
+      const ring = frame.split('\n').flatMap(line => /^┃(.*)┃/.exec(line)?.[1] ?? []);
+      assert.not.match(ring.join('\n'), /…|[^\s│▶]◌/, frame);
+    },
+    { columns: 80, rows: 24 },
+  ));
 
 for (const [fault, end] of [
   ['isolate 2', 'heal'],

@@ -67,7 +67,7 @@ test('the times without a leader and since a crash do not count while time stand
 
 test('a replay has no load panel, because a trace has no load', () => {
   const state = stateWith([statusOf()], { columns: 140, rows: 45 });
-  const replay = { atMs: 0, endMs: 1, position: 0, events: 1, isPlaying: false, speed: 1 };
+  const replay = { atMs: 0, endMs: 1, isPlaying: false, speed: 1 };
   assert.match(screenOf(state), '─ Load ');
   assert.not.match(screenOf({ ...state, cursor: replay }), /─ Load |\d\/s/);
 });

@@ -305,7 +305,10 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'script-step': state => withEffect(state, { kind: 'script', move: 'step' }),
   'script-stop': state => withEffect(state, { kind: 'script', move: 'stop' }),
   'replay-play': replayMove('play'),
-  'replay-freeze': replayMove('freeze'),
+  'replay-freeze': state => {
+    const isHeld = state.present !== null && state.cursor?.isPlaying === false && isLookingBack(state);
+    return withEffect(state, { kind: 'replay', move: isHeld ? 'end' : 'freeze' });
+  },
   'replay-stage-back': replayMove('stage-back'),
   'replay-event-on': replayMove('event-on'),
   'replay-event-back': replayMove('event-back'),

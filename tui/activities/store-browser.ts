@@ -7,10 +7,16 @@ import { isDeepStrictEqual } from 'node:util';
 import { nodeNames } from '../../src/base/display/format.ts';
 import { messageOf } from '../../src/base/text/errors.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
-import type { StoredKey, StoreView } from '../../src/explain/view/activity-views.ts';
+import type { StoreView } from '../../src/explain/view/activity-views.ts';
 import { isForeign } from '../../src/explain/view/status-facts.ts';
 import type { KeyFilter } from '../../src/store/node/status/key-sample.ts';
-import { type Replicas, type ReplicatedKey, type Standing, standingOf } from '../state/replicas.ts';
+import {
+  type Replicas,
+  type ReplicatedKey,
+  type Standing,
+  standingOf,
+  storedKeyOf,
+} from '../state/replicas.ts';
 import { keyReport } from './key-report.ts';
 import { KeySearch, type SearchResult } from './key-search.ts';
 import type { KeySources, ReadValues, Replica } from './key-sources.ts';
@@ -27,6 +33,8 @@ export interface KeyInterest {
   readonly before: Replicas | null;
   /** Whether the screen shows the values of all nodes. Otherwise the values of one node are enough. */
   readonly isCompared: boolean;
+  /** Whether the user steps through time. A value then waits for the status that has its entry, because the screen shows both. */
+  readonly isStepped?: boolean;
 }
 
 export interface KeysView {
@@ -52,15 +60,6 @@ const listedNode = (status: ClusterStatus): number | null =>
   status.leader ?? newestOf(status, runningNodes(status), node => status.nodes[node]?.raft?.applied ?? 0);
 
 const present = (...keys: readonly (string | null)[]): readonly string[] => keys.filter(key => key !== null);
-
-function storedKeyOf({ key, values }: ReplicatedKey, node: number): StoredKey {
-  const value = values[node];
-  if (value == null) return { key, value: value === null ? '(none)' : '?', bytes: null };
-  const { type, size, preview } = value;
-  return type === 'string'
-    ? { key, value: preview, bytes: size }
-    : { key, value: preview, bytes: null, type, elements: size };
-}
 
 /** Says how the replicas of one key compare. */
 function comparisonText(status: ClusterStatus, replicas: Replicas, key: ReplicatedKey): string {
@@ -130,7 +129,7 @@ export class StoreBrowser {
     ];
     const keysOf = (asked: number): readonly string[] =>
       isCompared || asked === node ? wanted : present(watched);
-    const read = await this.#compare({ status, database, before }, wanted.sort(), keysOf);
+    const read = await this.#compare(interest, database, wanted.sort(), keysOf);
     const source = (isCompared ? read.reference : node) ?? 0;
     const isListed = ({ key, values }: ReplicatedKey): boolean => {
       const matches = key.startsWith(prefix) && key.includes(contained, prefix.length);
@@ -163,7 +162,7 @@ export class StoreBrowser {
   /** Describes a key as the newest replica has it, and says how the other replicas compare. Each line is a paragraph. */
   async read(status: ClusterStatus, key: string): Promise<readonly string[]> {
     const database = this.#database;
-    const replicas = await this.#compare({ status, database, before: null }, [key], () => [key]);
+    const replicas = await this.#compare({ status, before: null }, database, [key], () => [key]);
     const node = replicas.reference ?? listedNode(status);
     const [compared] = replicas.keys;
     if (node === null || compared === undefined) return ['No node is up.'];
@@ -210,7 +209,8 @@ export class StoreBrowser {
 
   /** Reads the values on all running nodes. A node that does not reply keeps its last values. */
   async #compare(
-    { status, database, before }: Pick<KeyInterest, 'status' | 'before'> & { readonly database: number },
+    { status, before, isStepped }: Pick<KeyInterest, 'status' | 'before' | 'isStepped'>,
+    database: number,
     names: readonly string[],
     keysOf: (node: number) => readonly string[],
   ): Promise<Replicas> {
@@ -224,9 +224,13 @@ export class StoreBrowser {
     const answering = running.filter(node => replies[node] != null);
     const reference = newestOf(status, answering, node => replies[node]?.applied ?? 0);
     const lastValues = new Map(before?.keys.map(({ key, values }) => [key, values]));
+    const isAhead = ({ applied }: ReadValues, node: number): boolean =>
+      isStepped === true && applied > (status.nodes[node]?.raft?.applied ?? applied);
     const valuesOf = (key: string): ReplicatedKey['values'] =>
       replies.map((reply, node) =>
-        reply === null ? lastValues.get(key)?.[node] : reply.values[keysOf(node).indexOf(key)],
+        reply === null || isAhead(reply, node)
+          ? lastValues.get(key)?.[node]
+          : reply.values[keysOf(node).indexOf(key)],
       );
     return {
       keys: names.map(key => ({ key, values: valuesOf(key) })),

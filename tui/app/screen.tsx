@@ -12,6 +12,8 @@ import { LoadLine } from '../bars/load-line.tsx';
 import { Prompt } from '../bars/prompt.tsx';
 import { Replies } from '../bars/replies.tsx';
 import { Welcome } from '../bars/welcome.tsx';
+import { Line } from '../components/line.tsx';
+import { Panel } from '../components/panel.tsx';
 import { LanguageContext, StateContext, ThemeContext, useAppState } from '../hooks/use-app-state.ts';
 import { PanelContext } from '../hooks/use-panel.ts';
 import { type Band, MIN_COLUMNS, MIN_ROWS, type PlacedPanel } from '../layout/bands.ts';
@@ -29,9 +31,16 @@ import { MessagesPanel } from '../panels/messages-panel.tsx';
 import { RolesPanel } from '../panels/roles-panel.tsx';
 import { SessionPanel } from '../panels/session-panel.tsx';
 import { steppedRecord } from '../state/following.ts';
+import { isOverview } from '../state/overview.ts';
 import type { CommandLanguage } from '../state/prompt/command-language.ts';
 import type { PanelId, State } from '../state/state.ts';
 import type { Theme } from '../theme/theme.ts';
+
+const Unrecorded = () => (
+  <Panel>
+    <Line as="dim">not recorded; esc returns to the present</Line>
+  </Panel>
+);
 
 const PANEL_COMPONENTS: Readonly<Record<PanelId, ComponentType>> = {
   nodes: ClusterPanel,
@@ -46,12 +55,17 @@ const PANEL_COMPONENTS: Readonly<Record<PanelId, ComponentType>> = {
   clients: ClientsPanel,
 };
 
+/** The past has only the keys of the overview. */
+const isUnrecorded = (state: State, panel: PanelId): boolean =>
+  state.present !== null &&
+  (panel === 'store' ? !isOverview(state) : panel === 'clients' || panel === 'session');
+
 function Slot({ panel, width, height }: PlacedPanel) {
   const slot = useMemo(
     () => ({ id: panel, width: width - FRAME_WIDTH, height: height - FRAME_HEIGHT }),
     [panel, width, height],
   );
-  const Component = PANEL_COMPONENTS[panel];
+  const Component = isUnrecorded(useAppState(), panel) ? Unrecorded : PANEL_COMPONENTS[panel];
   return (
     <PanelContext value={slot}>
       <Component />

@@ -1,27 +1,10 @@
 import type { PropsWithChildren } from 'react';
-import { ThemeContext, useAppState, useTheme } from '../hooks/use-app-state.ts';
+import { useAppState } from '../hooks/use-app-state.ts';
 import { usePanel } from '../hooks/use-panel.ts';
 import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.ts';
 import { type Span, span } from '../pictures/rows.ts';
-import { isOverview } from '../state/overview.ts';
-import { digitOf, PANEL_TITLES, type PanelId } from '../state/state.ts';
-import type { Theme } from '../theme/theme.ts';
+import { digitOf, PANEL_TITLES } from '../state/state.ts';
 import { Frame } from './frame.tsx';
-
-/** Panels whose content is not recorded. They show the present while the other panels show the past. The overview has recorded keys. */
-const ALWAYS_PRESENT: readonly PanelId[] = ['store', 'clients', 'session'];
-
-const dimmedThemes = new WeakMap<Theme, Theme>();
-
-function dimmed(theme: Theme): Theme {
-  const styles = Object.keys(theme.styles).map(name => [name, theme.styles.dim]);
-  const known = dimmedThemes.get(theme) ?? {
-    ...theme,
-    styles: Object.fromEntries(styles) as Theme['styles'],
-  };
-  dimmedThemes.set(theme, known);
-  return known;
-}
 
 interface PanelProps {
   /** Text after the title that says what the panel shows. */
@@ -35,15 +18,12 @@ interface PanelProps {
 /** The frame of a panel, with its title and the digit that focuses it. */
 export function Panel({ about = '', chosen = '', note, children }: PropsWithChildren<PanelProps>) {
   const { id, width, height } = usePanel();
-  const state = useAppState();
-  const { focus, mode, present } = state;
+  const { focus, mode } = useAppState();
   // In all other modes, the prompt or a window receives the keys.
   const isFocused = focus === id && (mode.kind === 'panels' || mode.kind === 'filter');
-  const theme = useTheme();
-  const lacksPast = present !== null && ALWAYS_PRESENT.includes(id) && !(id === 'store' && isOverview(state));
   const title = [
     span(PANEL_TITLES[id], isFocused ? 'key' : 'bold'),
-    lacksPast ? span(' now, not in the past', 'warning') : span(about && ` ${about}`, 'dim'),
+    span(about && ` ${about}`, 'dim'),
     span(chosen && ` ${chosen}`, 'accent'),
   ];
   return (
@@ -56,7 +36,7 @@ export function Panel({ about = '', chosen = '', note, children }: PropsWithChil
       edge={isFocused ? 'key' : 'border'}
       isHeavy={isFocused}
     >
-      <ThemeContext value={lacksPast ? dimmed(theme) : theme}>{children}</ThemeContext>
+      {children}
     </Frame>
   );
 }

@@ -70,7 +70,6 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
     action: 'replay-stage-back',
     summary: 'step back into the replay',
     footer: 'replay',
-    footerKey: '←',
     shown: '←',
   },
   {
@@ -79,7 +78,6 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
     action: 'replay-play',
     summary: 'pause or play; the cluster is not affected',
     footer: 'pause/play',
-    footerKey: 'P',
   },
   {
     keys: ['left'],

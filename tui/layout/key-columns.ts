@@ -6,6 +6,7 @@
 import { textWidth } from '../../src/base/display/clusters.ts';
 import { compact } from '../../src/base/display/format.ts';
 import { storedText } from '../../src/base/display/text.ts';
+import { sizeText as bytesText } from '../../src/cluster/common/reasons/reason-text.ts';
 import type { StoredKey, StoreView } from '../../src/explain/view/activity-views.ts';
 import type { State } from '../state/state.ts';
 
@@ -21,7 +22,7 @@ const MIN_TABLE_WIDTH = 29;
 const WIDTH_STEP = 3;
 
 export function sizeText({ bytes, type, elements = 0 }: StoredKey): string {
-  if (bytes !== null) return `${compact(bytes)} B`;
+  if (bytes !== null) return bytes < 10_000 ? `${bytes} B` : bytesText(bytes);
   return type === undefined ? '-' : `${type} ${compact(elements)}`;
 }
 

@@ -15,7 +15,7 @@ import { span } from '../pictures/rows.ts';
 import { isRecorded } from '../state/cursor.ts';
 import { listedKeys } from '../state/lists/key-list.ts';
 import { isOverview } from '../state/overview.ts';
-import type { Replicas } from '../state/replicas.ts';
+import { type Replicas, storedKeyOf } from '../state/replicas.ts';
 import type { State } from '../state/state.ts';
 import { choiceText, isFiltered, listRemark, scopeText } from './key-list-texts.ts';
 import { StorePanel, WatchedKey, watchedRows } from './store-panel.tsx';
@@ -48,13 +48,10 @@ function NoKeys() {
 /** The past has only the first keys. */
 function keysAtCursor({ store, replicas, present, pastReplicas }: State): Pick<State, 'store' | 'replicas'> {
   if (present === null || store === null) return { store, replicas };
-  const listed = pastReplicas?.listed ?? [];
-  const keys = listed.map(({ key, values }) => {
-    const value = values[pastReplicas?.reference ?? -1];
-    return { key, value: value?.preview ?? '', bytes: value?.type === 'string' ? value.size : null };
-  });
+  const { listed = [], total = 0, reference: node = null } = pastReplicas ?? {};
+  const keys = listed.map(key => storedKeyOf(key, node ?? 0));
   return {
-    store: { ...store, keys, total: pastReplicas?.total ?? 0, watch: null, problem: '' },
+    store: { prefix: store.prefix, database: store.database, keys, total, node, watch: null, problem: '' },
     replicas: pastReplicas && { ...pastReplicas, keys: listed },
   };
 }

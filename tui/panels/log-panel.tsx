@@ -63,8 +63,8 @@ function legendOf(isWide: boolean, mark: string | null): string {
   return isWide ? 'one cell per entry, digit = term' : 'digit = term';
 }
 
-const markText = ({ kind, from, to }: RepairMark): string =>
-  `${kind}: ${from === to ? from : `${from}–${to}`}`;
+const markText = (mark: RepairMark | null): string =>
+  mark === null ? '' : `${mark.kind}: ${mark.from}${mark.from === mark.to ? '' : `–${mark.to}`}`;
 
 function Logs({ status }: { readonly status: ClusterStatus }) {
   const state = useAppState();
@@ -115,13 +115,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   return (
     <Panel
       about={cursor === null && repair === null && !isCut ? legend : ''}
-      chosen={
-        cursor === null
-          ? repair === null
-            ? ''
-            : markText(repair)
-          : `entry ${cursor.index} of n${cursor.node}`
-      }
+      chosen={cursor === null ? markText(repair) : `entry ${cursor.index} of n${cursor.node}`}
       note={
         isCut
           ? span(`${height - 1} of ${nodes.length} nodes`, 'dim')

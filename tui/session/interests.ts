@@ -21,8 +21,9 @@ export function watchedKeysOf(state: State): WatchedKeys | null {
   if (status === null || phase.kind !== 'running') return null;
   const isCompared = isOverview(state) && !isForeign(status);
   const completesKeys = mode.kind === 'prompt' && !isForeign(status);
-  // A caption names the values as soon as the nodes have applied them.
-  const applied = tour === null ? '' : status.nodes.map(({ raft }) => raft?.applied).join();
+  const isStepped = tour === null && willStandStill(status, jobs);
+  // A caption or a step names the values as soon as the nodes have applied them.
+  const applied = tour === null && !isStepped ? '' : status.nodes.map(({ raft }) => raft?.applied).join();
   // Without a client, the keys change only when one expires.
   const counts = state.isResting ? status.nodes.map(({ keys }) => keys) : [];
   return {
@@ -32,6 +33,7 @@ export function watchedKeysOf(state: State): WatchedKeys | null {
     selected: state.focus === 'store' ? (selectedKey(state)?.key ?? null) : null,
     before: replicas,
     isCompared,
+    isStepped,
     isNeeded: isCompared || completesKeys || isShown(state, 'store'),
     version: `${events.nextId} ${jobs.length} ${following?.record?.step.number} ${isCompared} ${state.focus} ${applied} ${counts}`,
   };

@@ -4,6 +4,7 @@
  * @module
  */
 import { type PlainAction, withoutTry } from '../../src/cluster/chaos/language/command-table.ts';
+import type { KvAction } from '../../src/cluster/chaos/language/kv-action.ts';
 import { parseQuietly } from '../../src/cluster/chaos/local-files.ts';
 import type { TimeEffect } from './expected-speed.ts';
 import { inCommandLanguage } from './prompt/redis-lines.ts';
@@ -42,20 +43,12 @@ export function actionOf(line: string): PlainAction | null {
   return action === null ? null : withoutTry(action);
 }
 
-const KEY_COMMANDS: readonly PlainAction['kind'][] = [
-  'put',
-  'get',
-  'del',
-  'cas',
-  'incr',
-  'scan',
-  'redis',
-  'via',
-  'call',
-];
+const KV_KINDS: readonly PlainAction['kind'][] = ['put', 'get', 'del', 'cas', 'incr', 'scan', 'redis'];
+
+export const isKvAction = (action: PlainAction): action is KvAction => KV_KINDS.includes(action.kind);
 
 export const isKeyCommand = (action: PlainAction | null): boolean =>
-  action !== null && KEY_COMMANDS.includes(action.kind);
+  action !== null && (isKvAction(action) || action.kind === 'via' || action.kind === 'call');
 
 /** Returns the time that a command is meant to take; null: it ends as soon as it can. */
 export function plannedMs(action: PlainAction | null): number | null {

@@ -5,7 +5,7 @@
  * @module
  */
 
-import { isSlowReplay } from './cursor.ts';
+import { isLookingBack, isSlowReplay } from './cursor.ts';
 import { viewAtStage } from './election-replay.ts';
 import { pictureOf } from './picture.ts';
 import type { SessionEvent } from './session-event.ts';
@@ -38,10 +38,7 @@ export function showMoment(state: State, moved: Moved): State {
   };
   const present = state.present ?? presentOf(state);
   // A note of the present has no place in the past.
-  const isStale =
-    cursor.cause === undefined &&
-    (state.cursor === null || state.cursor.cause !== undefined) &&
-    state.toast?.lineId === undefined;
+  const isStale = isLookingBack(shown) && !isLookingBack(state) && state.toast?.lineId === undefined;
   return withCurrentCaption({
     ...shown,
     toast: isStale ? null : state.toast,

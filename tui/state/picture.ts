@@ -116,19 +116,23 @@ export interface Picture {
   readonly countedFrom: Readonly<Record<number, LinkCounters>>;
 }
 
+/** What belongs to one moment, beside its picture and its events. */
+export interface Scene {
+  readonly tour: TourView | null;
+  readonly lesson?: LessonView | null | undefined;
+  /** Set if the moment is a stage of an election. Its picture is then the one before that election. */
+  readonly stage?: StageAt;
+  /** The values of the ring's key on the nodes. */
+  readonly replicas?: Replicas | null | undefined;
+  /** Messages of the link that was shown; null: none was shown, or they must be requested for each link. */
+  readonly messages: LinkMessages | null;
+}
+
 /** The state of a cluster at one time, as the screen shows it, without the user's selection. */
-export interface ClusterView {
+export interface ClusterView extends Scene {
   /** Milliseconds since the epoch. */
   readonly atMs: number;
   readonly picture: Picture;
   /** Event lines up to this time. */
   readonly events: EventLines;
-  readonly tour: TourView | null;
-  readonly lesson?: LessonView | null;
-  /** Set if the view is a stage of an election. Its picture is then the one before that election. */
-  readonly stage?: StageAt;
-  /** The values of the ring's key on the nodes. */
-  readonly replicas?: Replicas | null;
-  /** Messages of the link that was shown; null: none was shown. */
-  readonly messages: LinkMessages | null;
 }

@@ -9,16 +9,12 @@ import { standsStill } from '../../src/explain/view/status-facts.ts';
 import { type ElectionMoment, electionAtCursor } from './election-replay.ts';
 import { deletedWritesText } from './event-lines.ts';
 import type { State } from './state.ts';
-import { playedWrite } from './write-replay.ts';
+import { type PlayedStage, playedWrite } from './write-replay.ts';
 
-export interface ReplayMoment {
-  readonly text: string;
+export interface ReplayMoment extends PlayedStage {
   /** The texts for which the ring leaves room, so that the nodes stay in their places. */
   readonly texts: readonly string[];
-  readonly travelling: readonly FollowedMessage[];
   readonly arrived: readonly FollowedMessage[];
-  /** Share of their way that the travelling messages have covered. */
-  readonly share: number;
   /** Null in the replay of a write or of a trace. */
   readonly election: ElectionMoment | null;
 }

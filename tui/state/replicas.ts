@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import type { StoredKey } from '../../src/explain/view/activity-views.ts';
 import type { ValueSummary } from '../../src/store/node/status/key-sample.ts';
 
 /** The digest is null if the node provides none. */
@@ -51,6 +53,15 @@ export function standingOf(
   if (isRead[node] !== true || own === undefined || newest === undefined) return 'unknown';
   if (own === newest) return 'same';
   return own === null || newest === null ? 'differs' : compare(own, newest);
+}
+
+export function storedKeyOf({ key, values }: ReplicatedKey, node: number): StoredKey {
+  const value = values[node];
+  if (value == null) return { key, value: value === null ? '(none)' : '?', bytes: null };
+  const { type, size, preview } = value;
+  return type === 'string'
+    ? { key, value: preview, bytes: size }
+    : { key, value: preview, bytes: null, type, elements: size };
 }
 
 const KEPT_KEYS = 12;

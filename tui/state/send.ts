@@ -4,6 +4,7 @@
  * @module
  */
 
+import { READ_COMMANDS, WRITE_COMMANDS } from '../../src/base/command-names.ts';
 import { maskLogin } from '../../src/base/text/secrets.ts';
 import { print } from '../../src/cluster/chaos/language/print.ts';
 import { MAX_COMMAND_CHARACTERS } from '../../src/cluster/common/events/event-text.ts';
@@ -15,7 +16,7 @@ import { actionOf, isKeyCommand, type Job, plannedMs } from './jobs.ts';
 import type { State } from './state.ts';
 import type { Effect, Transition } from './step.ts';
 import { rememberBefore } from './undoable-commands.ts';
-import { readKey, withoutCommittedWrite, withWrite, writtenKey } from './write-replay.ts';
+import { keyOf, withoutCommittedWrite, withWrite } from './write-replay.ts';
 
 /** Maximum number of commands without a reply. Further commands are rejected with a message. */
 export const MAX_RUNNING = 1000;
@@ -74,9 +75,10 @@ export function send(state: State, lines: readonly string[], nowMs: number, foll
       welcome: false,
       toast: isKeyCommand(action) ? null : next.toast,
     };
-    const key = writtenKey(action);
+    const key = keyOf(action, WRITE_COMMANDS);
     if (key !== null) next = withWrite(next, key, nowMs);
-    else if (isFollowed(next)) next = { ...next, followedKey: readKey(action) ?? next.followedKey };
+    else if (isFollowed(next))
+      next = { ...next, followedKey: keyOf(action, READ_COMMANDS) ?? next.followedKey };
     effects.push({ kind: 'execute', id, line, ...(waits ? { follows: true } : {}) });
   }
   return { state: next, effects };

@@ -8,15 +8,12 @@ import type { LateReply } from '../../src/cluster/chaos/open-calls.ts';
 import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.ts';
 import type { CommandResult } from '../../src/cluster/control/handle.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
-import type { LessonView, TourView } from '../../src/explain/view/activity-views.ts';
-import type { LinkMessages } from '../../src/explain/view/link-messages.ts';
 import type { EntryAt } from '../../src/explain/view/selected.ts';
 import type { TerminalAnswer } from '../terminal/answers.ts';
 import type { KeyPress, MouseEvent, Paste } from '../terminal/input.ts';
 import type { Cursor } from './cursor.ts';
 import type { EntryKnowledge } from './entry-content.ts';
-import type { EventLines } from './event-lines.ts';
-import type { Picture } from './picture.ts';
+import type { ClusterView } from './picture.ts';
 import type { Pointed } from './pointed.ts';
 import type { Activities, Phase, Toast } from './state.ts';
 import type { PolledFates } from './write-fates.ts';
@@ -68,17 +65,7 @@ export type SessionEvent =
   /** The content of a key has arrived. */
   | { readonly kind: 'key'; readonly key: string; readonly lines: readonly string[] }
   /** The cursor has moved to another moment. */
-  | {
-      readonly kind: 'cursor';
-      readonly picture: Picture;
-      readonly events: EventLines;
-      readonly tour: TourView | null;
-      readonly lesson?: LessonView | null;
-      readonly replicas?: Activities['replicas'];
-      /** Null: the messages have been requested. */
-      readonly messages: LinkMessages | null;
-      readonly cursor: Cursor;
-    }
+  | ({ readonly kind: 'cursor'; readonly cursor: Cursor } & Omit<ClusterView, 'atMs' | 'stage'>)
   /** Typed or pasted input has ended. */
   | { readonly kind: 'quiet'; readonly wasPasted?: boolean }
   /** No further letter has followed the waiting ones. */

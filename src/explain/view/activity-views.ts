@@ -141,20 +141,6 @@ export interface StoreView {
   readonly watch: { readonly key: string; readonly replicas: readonly ReplicaValue[] } | null;
 }
 
-/** Position in a recording, for the header and the bottom line. */
-export interface ReplayView {
-  readonly atMs: number;
-  readonly endMs: number;
-  /** Number of events up to this position. */
-  readonly position: number;
-  readonly events: number;
-  readonly isPlaying: boolean;
-  /** What the nodes of a trace have just reported, in the words of the page. */
-  readonly text?: string;
-  /** Set if this is the past of a cluster that is still running. Times are then times of day. */
-  readonly isLive?: true;
-}
-
 export interface LiveReport {
   /** Number of operations in the time windows that were checked. */
   readonly checked: number;

@@ -42,8 +42,6 @@ export interface ElectionStage {
   readonly logEnds?: LogEnds;
   /** The votes that a candidate needs at this stage. */
   readonly quorum: number;
-  /** The node that the stage is mainly about. */
-  readonly focus: number;
   /** Whether the stage changes only a number or a name in a neighbouring sentence, and so needs little time. */
   readonly isBrief: boolean;
 }
@@ -126,7 +124,6 @@ class RoundStages {
       nodes,
       excerpt: this.#excerpt,
       quorum,
-      focus: this.#focus,
       isBrief,
     });
   }
@@ -306,7 +303,6 @@ function momentStage(
   record: RecordedElection,
   previous: ElectionStage | undefined,
 ): ElectionStage {
-  const [focus = 0] = 'nodes' in fact ? fact.nodes : [];
   return {
     facts: [fact],
     text: textOf([fact], record),
@@ -317,7 +313,6 @@ function momentStage(
     nodes: byNode(nodes),
     excerpt: before,
     quorum: record.quorum,
-    focus,
     isBrief: isRepair(fact) && previous?.facts[0]?.kind === fact.kind,
   };
 }

@@ -65,17 +65,17 @@ export function logEndsAfter(before: LogEnds | undefined, fact: Fact): LogEnds {
 }
 
 /** Cuts or extends a log. The entries that a leader has not reported yet are of its own term. */
-function withLogUpTo(raft: RaftStatus, source: RaftStatus, lastIndex: number): RaftStatus {
+export function withLogUpTo(raft: RaftStatus, lastIndex: number, source = raft): RaftStatus {
   const outline = outlineOf(source);
   const termAt = (index: number): number => termIn(outline, index) ?? source.term;
   const first = Math.max(outline.first, raft.firstIndex);
+  const tailFrom = Math.max(first, lastIndex - source.tailTerms.length);
   const starts = [first, ...outline.shape.filter((_, at) => at % 2 === 0), outline.last + 1];
-  const olderTerms = starts.flatMap(index =>
-    index >= first && index < lastIndex ? [index, termAt(index)] : [],
-  );
-  const tailTerms = lastIndex < first ? [] : [termAt(lastIndex)];
+  const olderTerms = starts.flatMap(at => (at >= first && at < tailFrom ? [at, termAt(at)] : []));
+  const tailTerms = Array.from({ length: lastIndex - tailFrom + 1 }, (_, at) => termAt(tailFrom + at));
   const commit = Math.min(lastIndex, Math.max(raft.commit, source.commit));
-  return { ...raft, olderTerms, tailTerms, lastIndex, lastTerm: termAt(lastIndex), commit };
+  const applied = source === raft ? Math.min(raft.applied, lastIndex) : commit;
+  return { ...raft, olderTerms, tailTerms, lastIndex, lastTerm: tailTerms.at(-1) ?? 0, commit, applied };
 }
 
 /** Changes only the logs whose reports are older than the repair. */
@@ -88,6 +88,5 @@ export const withLogEnds = (nodes: readonly NodeStatus[], ends: LogEnds | undefi
     const isNewer = raft.role === 'leader' ? raft.lastIndex >= end.index : raft.commit > end.index;
     if (isNewer) return node;
     const { lag: _lag, ...rest } = node;
-    const repaired = withLogUpTo(raft, source, end.index);
-    return { ...rest, raft: source === raft ? repaired : { ...repaired, applied: repaired.commit } };
+    return { ...rest, raft: withLogUpTo(raft, end.index, source) };
   });

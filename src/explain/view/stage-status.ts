@@ -15,26 +15,15 @@ import { PERFECT_LINK } from '../../contract/link-faults.ts';
 import type { ClusterStatus, LinkCounters, LinkStatus, NodeStatus } from '../../contract/status/status.ts';
 import type { RaftStatus } from '../../store/node/status/driver-status.ts';
 import type { ElectionStage } from './election-stages.ts';
-import { withLogEnds } from './repair-stages.ts';
+import { withLogEnds, withLogUpTo } from './repair-stages.ts';
 
 const NO_COUNTERS: LinkCounters = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, bytes: 0 };
 
 /** Removes the entries from this term on. The nodes report separately, so a log can be newer than its stage. */
 function withoutTerm(raft: RaftStatus, term: number): RaftStatus {
-  const tailTerms = raft.tailTerms.filter(own => own < term);
-  const lastIndex = raft.lastIndex - raft.tailTerms.length + tailTerms.length;
-  if (lastIndex === raft.lastIndex) return raft;
-  const [commit, applied] = [Math.min(raft.commit, lastIndex), Math.min(raft.applied, lastIndex)];
-  return { ...raft, tailTerms, lastIndex, lastTerm: tailTerms.at(-1) ?? 0, commit, applied };
+  const newer = raft.tailTerms.filter(own => own >= term).length;
+  return newer === 0 ? raft : withLogUpTo(raft, raft.lastIndex - newer);
 }
-
-/** A new leader appends an empty entry at once. */
-const withFirstEntry = (raft: RaftStatus): RaftStatus => ({
-  ...raft,
-  tailTerms: [...raft.tailTerms, raft.term],
-  lastIndex: raft.lastIndex + 1,
-  lastTerm: raft.term,
-});
 
 /** Replaces the entries up to `index` with a snapshot. */
 function withSnapshot(raft: RaftStatus, index: number): RaftStatus {
@@ -107,7 +96,8 @@ function raftAt(
     ...(isLearner && { lacksVote: true }),
     ...(!isSame && { electionElapsedMs: 0, progress: [] }),
   };
-  return isElected && !isInferred ? withFirstEntry(raft) : raft;
+  // A new leader appends an empty entry at once.
+  return isElected && !isInferred ? withLogUpTo(raft, raft.lastIndex + 1) : raft;
 }
 
 /** Whether the node asks for votes in the round of this stage, or has just won them. */

@@ -354,7 +354,7 @@ test('a leader that was paused during the election has no part in it after it ha
   const stages = records.flatMap(({ record }) => electionStages(record));
   const last = stages.pop();
   assert.match(last?.text ?? '', 'no longer leads');
-  const old = last?.focus ?? -1;
+  const [old = -1] = last?.facts.flatMap(fact => (fact.kind === 'stepped-down' ? fact.nodes : [])) ?? [];
   assert.is(last?.excerpt?.nodes[old]?.state, 'up');
   assert.ok(stages.length > 0);
   for (const { excerpt, facts, text } of stages) {

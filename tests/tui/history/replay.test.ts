@@ -73,7 +73,7 @@ test('the ring says what the nodes have just reported', () => {
   const replay = story();
   const texts = [105, 115, 900, 1_505, 105].map(atMs => {
     replay.moveTo(atMs);
-    return replay.view(false).text;
+    return replay.text;
   });
   const first = 'n0, n1 and n2 vote for n1 in term 1.';
   assert.equal(texts, [first, 'n1 leads in term 1.', undefined, 'n0 and n2 vote for n2 in term 2.', first]);
@@ -92,17 +92,16 @@ test('going back shows exactly what was shown there on the way forward', () => {
 
 test('events are stepped one by one in both directions, and told ones by themselves', () => {
   const replay = story();
-  replay.moveTo(0);
-  const start = replay.view(false).position;
+  replay.moveTo(100);
   replay.step(1);
-  assert.is(replay.view(false).position, start + 1);
+  assert.equal([replay.atMs, replay.picture.status?.leader], [110, 1]);
   replay.step(-1);
-  assert.is(replay.view(false).position, start);
+  assert.equal([replay.atMs, replay.picture.status?.leader], [100, null]);
   const told: string[] = [];
   for (let step = 0; step < 20; step++) {
-    const before = replay.view(false).position;
+    const before = replay.picture;
     replay.stepToEvent(1);
-    if (replay.view(false).position === before) break;
+    if (replay.picture === before) break;
     told.push(replay.eventLines().lines.at(-1)?.text ?? '');
   }
   assert.equal(told.slice(-3), ['leads in term 2', 'started in term 1, log up to 2', told.at(-1)]);
@@ -136,11 +135,11 @@ test('a recorded tour is read caption by caption, each at its end', () => {
   const moves: (1 | -1)[] = [1, 1, -1];
   const seen = moves.map(direction => {
     replay.stepCaption(direction);
-    return `${replay.tour?.caption} ${replay.tour?.state}, leader ${replay.picture.status?.leader}`;
+    return `${replay.scene.tour?.caption} ${replay.scene.tour?.state}, leader ${replay.picture.status?.leader}`;
   });
   assert.equal(seen, ['step 1 seen, leader 1', 'step 2 reached, leader 2', 'step 1 seen, leader 1']);
   replay.moveTo(replay.endMs);
-  assert.is(replay.tour, null);
+  assert.is(replay.scene.tour, null);
 });
 
 test('what is no trace is told with its line', () => {
@@ -223,9 +222,9 @@ test('the trace of a cluster tells its links, commands, speed and messages as th
   const seen = new Map<string, string>();
   let hasVoteRequest = false;
   for (;;) {
-    const { position } = replay.view(false);
+    const before = replay.picture;
     replay.stepToEvent(1);
-    if (replay.view(false).position === position) break;
+    if (replay.picture === before) break;
     const { status } = replay.picture;
     const faults = (status?.links ?? []).filter(link => link.faults.drop > 0 || link.faults.clogged);
     const links = faults.map(({ from, to, faults: { drop, clogged } }) => `${from}${to} ${drop} ${clogged}`);

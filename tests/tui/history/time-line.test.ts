@@ -156,6 +156,8 @@ test('a frozen view keeps its picture and its events, and the next f shows what 
   assert.match(screenLines(program.state)[0] ?? '', /PAST .*1s ago, paused/);
   program.press('f');
   assert.equal(seen(), [9, 'boom']);
+  program.press('[', 'f');
+  assert.is(program.state.cursor, null, 'the header says the same after [, so f returns from there too');
 });
 
 const SCENE: TourView = {

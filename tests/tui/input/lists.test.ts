@@ -113,6 +113,12 @@ test('enter on a key shows the key, also when it comes late', () => {
   assert.is(copied(user), 'string, 300 bytes; it does not expire\n\nyyy');
 });
 
+test('the size of a large value has one unit', () => {
+  const keys = [9_999, 12_345, 3_000_000].map(bytes => ({ key: `k${bytes}`, value: 'v', bytes }));
+  const user = new User().press('7').during({ store: { ...STORE, keys } });
+  for (const size of ['9999 B', '12 kB', '3.0 MB']) assert.match(user.screen(), ` ${size} `);
+});
+
 test('the selection stays on its key while a program writes, also when the key is gone', () => {
   const key = (name: string) => ({ key: name, value: '1', bytes: 1 });
   const user = new User()

@@ -4,7 +4,7 @@ import { PANELS, type PanelId } from '../../../tui/state/state.ts';
 import { NOW_MS } from '../fixtures.ts';
 import { User } from '../user.ts';
 
-const REPLAY = { atMs: 500, endMs: 9_000, position: 3, events: 90, isPlaying: false, speed: 1 };
+const REPLAY = { atMs: 500, endMs: 9_000, isPlaying: false, speed: 1 };
 
 const viewer = (focus: PanelId = 'nodes'): User => new User({}, { cursor: REPLAY, view: 'overview', focus });
 
@@ -15,7 +15,7 @@ function tap(user: User, name: string, times = 1): readonly string[] {
   return user.effects().flatMap(effect => (effect.kind === 'replay' ? [effect.move] : []));
 }
 
-test('the same keys work in a trace, in the past, after f and in a slow replay', () => {
+test('the same keys work in a trace, in the past and in a slow replay', () => {
   const moves = {
     right: 'step-on',
     ']': 'step-on',
@@ -24,17 +24,12 @@ test('the same keys work in a trace, in the past, after f and in a slow replay',
     '(': 'second-back',
   };
   const live = { ...REPLAY, isLive: true } as const;
-  for (const cursor of [
-    REPLAY,
-    live,
-    { ...live, cause: 'freeze' },
-    { ...live, cause: 'slow-replay' },
-  ] as const) {
+  for (const cursor of [REPLAY, live, { ...live, isSlowReplay: true }] as const) {
     const user = (): User => new User({}, { cursor, view: 'overview' });
     for (const [key, move] of Object.entries(moves))
       assert.equal(tap(user(), key, 3), Array(3).fill(move), key);
     // The arrow does not leave a slow replay.
-    const isReplay = 'cause' in cursor && cursor.cause === 'slow-replay';
+    const isReplay = 'isSlowReplay' in cursor;
     assert.equal(tap(user(), 'left'), [isReplay ? 'stage-back' : 'step-back']);
     assert.match(user().rows()[0] ?? '', /PAST .*, paused$/);
     assert.match(user().press('enter').screen(), 'Node 0');

@@ -7,6 +7,7 @@
 import { decisiveStage, electionStages } from '../../../src/explain/view/election-stages.ts';
 import type { Cursor, StageAt } from '../../state/cursor.ts';
 import { stayMs } from '../../state/election-replay.ts';
+import { isGuided } from '../../state/guided.ts';
 import type { SessionEvent } from '../../state/session-event.ts';
 import type { State } from '../../state/state.ts';
 import type { ReplayMove } from '../../state/step.ts';
@@ -35,7 +36,7 @@ export class Player {
   #timer: NodeJS.Timeout | null = null;
   #playedAtMs = 0;
   #speed = 1;
-  #cause: Cursor['cause'];
+  #isSlowReplay = false;
   /** The stage at which a slow replay stays instead of ending. */
   #waitsAt: number | undefined;
   /** When the cursor came to its stage; 0: it has not come there as a step of the election. */
@@ -56,7 +57,7 @@ export class Player {
   }
 
   get isSlowReplay(): boolean {
-    return this.#cause === 'slow-replay';
+    return this.#isSlowReplay;
   }
 
   /** Opens the slow replay of an election at one of its stages. Returns false if the recording lacks that stage. */
@@ -65,7 +66,7 @@ export class Player {
     { isPlaying, waitsAt }: { readonly isPlaying: boolean; readonly waitsAt: number | undefined },
   ): boolean {
     if (!this.#moveToStage(stage)) return false;
-    this.#cause = 'slow-replay';
+    this.#isSlowReplay = true;
     this.#waitsAt = waitsAt;
     this.stop();
     if (isPlaying) this.#start();
@@ -89,26 +90,23 @@ export class Player {
 
   show(): void {
     const recorded = this.#recorded;
-    const { picture, tour, lesson, messages, replicas = null } = recorded;
+    const { atMs, endMs, text, picture, scene } = recorded;
+    const { tour, lesson, messages, replicas } = scene;
     // The text of the tour speaks of the stage that has decided its election.
     const decisive = tour?.election && { record: tour.election, at: decisiveStage(tour.election) };
-    const stage = recorded.stage ?? decisive;
+    const stage = scene.stage ?? decisive;
     const cursor: Cursor = {
-      ...recorded.view(this.#timer !== null),
+      atMs,
+      endMs,
+      text,
+      isPlaying: this.#timer !== null,
+      isLive: this.#onEnd !== null,
+      isSlowReplay: this.#isSlowReplay,
       speed: this.#speed,
       ...(stage !== undefined && { stage: { ...stage, sinceMs: this.#stageSinceMs } }),
-      ...(this.#cause !== undefined && { cause: this.#cause }),
     };
-    this.#happen({
-      kind: 'cursor',
-      picture,
-      tour,
-      lesson,
-      messages,
-      replicas,
-      events: recorded.eventLines(),
-      cursor,
-    });
+    const events = recorded.eventLines();
+    this.#happen({ kind: 'cursor', picture, events, tour, lesson, messages, replicas, cursor });
   }
 
   stop(): void {
@@ -116,17 +114,9 @@ export class Player {
     this.#timer = null;
   }
 
-  get #hasCaption(): boolean {
-    return this.#recorded.tour !== null || this.#recorded.lesson?.isGuided === true;
-  }
-
   #freeze(): void {
-    if (this.#cause === 'freeze') {
-      this.#end();
-      return;
-    }
     this.stop();
-    if (this.#onEnd !== null) this.#cause = 'freeze';
+    this.#isSlowReplay = false;
     this.show();
   }
 
@@ -145,8 +135,9 @@ export class Player {
 
   /** Within a replay, each step is one stage. In the tour, and in the past of a lesson, it is one caption. */
   #step(move: ReplayMove, direction: Direction): void {
+    const { scene } = this.#recorded;
     const isByCaption =
-      this.#hasCaption && move.startsWith('step') && (this.#recorded.tour !== null || !this.isSlowReplay);
+      move.startsWith('step') && (this.isSlowReplay ? scene.tour !== null : isGuided(scene));
     this.stop();
     if (!isByCaption && this.#stepStage(direction)) this.show();
     else if (!isByCaption && this.isSlowReplay && direction === 1) this.#endSlowReplay(null);
@@ -156,16 +147,16 @@ export class Player {
 
   #stepInTime(move: ReplayMove, direction: Direction): void {
     const recorded = this.#recorded;
-    if (this.isSlowReplay && this.#hasCaption) recorded.moveTo(recorded.endMs);
+    if (this.isSlowReplay && isGuided(recorded.scene)) recorded.moveTo(recorded.endMs);
     this.#leaveStages();
     if (move.startsWith('event')) recorded.step(direction);
     else recorded.stepCaption(direction);
-    if (recorded.stage !== undefined) this.#stageSinceMs = Date.now();
-    this.#arrive(direction === 1 || this.#hasCaption);
+    if (recorded.scene.stage !== undefined) this.#stageSinceMs = Date.now();
+    this.#arrive(direction === 1 || isGuided(recorded.scene));
   }
 
   #stepStage(direction: Direction): boolean {
-    const { stage } = this.#recorded;
+    const { stage } = this.#recorded.scene;
     if (stage === undefined || (direction === 1 && stage.at === this.#waitsAt)) return false;
     return this.#moveToStage({ ...stage, at: stage.at + direction });
   }
@@ -177,7 +168,7 @@ export class Player {
   }
 
   #leaveStages(): void {
-    this.#cause = undefined;
+    this.#isSlowReplay = false;
     this.#waitsAt = undefined;
     this.#stageSinceMs = 0;
   }
@@ -189,8 +180,8 @@ export class Player {
   }
 
   #arrive(mayEnd: boolean): void {
-    const { atMs, endMs, stage } = this.#recorded;
-    if (mayEnd && atMs >= endMs && stage === undefined) this.#end();
+    const { atMs, endMs, scene } = this.#recorded;
+    if (mayEnd && atMs >= endMs && scene.stage === undefined) this.#end();
     else this.show();
   }
 
@@ -205,8 +196,7 @@ export class Player {
     if (this.#timer !== null) this.stop();
     else {
       if (this.#onEnd === null && recorded.atMs >= recorded.endMs) recorded.moveTo(0);
-      if (!this.isSlowReplay) this.#cause = undefined;
-      if (recorded.stage !== undefined) this.#stageSinceMs = Date.now();
+      if (recorded.scene.stage !== undefined) this.#stageSinceMs = Date.now();
       this.#start();
     }
     this.show();
@@ -221,7 +211,8 @@ export class Player {
     const recorded = this.#recorded;
     const passedMs = performance.now() - this.#playedAtMs;
     this.#playedAtMs += passedMs;
-    if (recorded.stage !== undefined && this.#stageSinceMs > 0) this.#playStage(recorded.stage);
+    const { stage } = recorded.scene;
+    if (stage !== undefined && this.#stageSinceMs > 0) this.#playStage(stage);
     else {
       recorded.moveTo(recorded.atMs + passedMs * this.#speed);
       this.#arrive(true);
@@ -231,7 +222,7 @@ export class Player {
   #playStage(stage: StageAt): void {
     const isLast = stage.at === (this.#waitsAt ?? electionStages(stage.record).length - 1);
     const stayedMs = (Date.now() - this.#stageSinceMs) * this.#speed;
-    if (stayedMs < stayMs(stage, isLast, this.#recorded.lesson !== null)) return;
+    if (stayedMs < stayMs(stage, isLast, this.#recorded.scene.lesson != null)) return;
     if (this.#stepStage(1)) this.show();
     else if (this.isSlowReplay) this.#endSlowReplay(Date.now());
     else this.#leaveStages();

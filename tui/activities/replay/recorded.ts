@@ -3,12 +3,10 @@
  *
  * @module
  */
-import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.ts';
-import type { LinkMessages } from '../../../src/explain/view/link-messages.ts';
+import type { TourView } from '../../../src/explain/view/activity-views.ts';
 import type { StageAt } from '../../state/cursor.ts';
 import type { EventLines } from '../../state/event-lines.ts';
-import type { Picture } from '../../state/picture.ts';
-import type { Replicas } from '../../state/replicas.ts';
+import type { Picture, Scene } from '../../state/picture.ts';
 
 export type Direction = 1 | -1;
 
@@ -18,24 +16,17 @@ export interface Recorded {
   readonly endMs: number;
   /** State of the cluster at this position. */
   readonly picture: Picture;
-  readonly tour: TourView | null;
-  readonly lesson: LessonView | null;
-  readonly replicas?: Replicas | null;
-  /** Set if this position is a stage of an election. */
-  readonly stage?: StageAt | undefined;
-  /** Null: the messages must be requested for each link. */
-  readonly messages: LinkMessages | null;
+  readonly scene: Scene;
+  /** What the nodes of a trace have just reported. */
+  readonly text?: string | undefined;
   eventLines(): EventLines;
-  view(isPlaying: boolean): ReplayView;
   /** Moves to a time within the recording. */
   moveTo(atMs: number): void;
   /** Moves to a stage of an election. Returns false if the recording has no such stage. */
   moveToStage?(stage: StageAt): boolean;
   /** Moves by a number of the smallest steps, forward or back. */
   step(steps: number): void;
-  /** Moves to the next or previous line of the events. */
-  stepToEvent(direction: Direction): void;
-  /** Moves to the end of the next or previous step of the tour. If there was no tour, it works like `stepToEvent`. */
+  /** Moves to the end of the next or previous step of the tour. Without a tour, moves to the next or previous line of the events. */
   stepCaption(direction: Direction): void;
 }
 

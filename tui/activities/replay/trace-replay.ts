@@ -12,10 +12,10 @@ import { describeEvent, isListed } from '../../../src/explain/replay/describe-ev
 import { openingMs } from '../../../src/explain/replay/opening.ts';
 import { Past } from '../../../src/explain/replay/past.ts';
 import type { TracedEvent } from '../../../src/explain/replay/trace-events.ts';
-import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.ts';
+import type { LessonView, TourView } from '../../../src/explain/view/activity-views.ts';
 import type { SeenMessage } from '../../../src/explain/view/messages.ts';
 import { addClusterEvents, type EventLines, MAX_EVENT_LINES, NO_EVENTS } from '../../state/event-lines.ts';
-import { NO_PICTURE, nextPicture, type Picture } from '../../state/picture.ts';
+import { NO_PICTURE, nextPicture, type Picture, type Scene } from '../../state/picture.ts';
 import { MAX_SAMPLES, STEP_MS } from '../../state/samples.ts';
 import { type Direction, isSameStep, type Recorded } from './recorded.ts';
 
@@ -145,15 +145,13 @@ export class Replay implements Recorded {
   }
 
   /** The messages of each link must be requested with `messagesBetween`. */
-  readonly messages = null;
-
-  /** Returns the view of the tour at this moment, or null if there was no tour. */
-  get tour(): TourView | null {
-    return this.#captions.findLast(({ position }) => position < this.#position)?.tour ?? null;
-  }
-
-  get lesson(): LessonView | null {
-    return this.#lessons.findLast(({ position }) => position < this.#position)?.lesson ?? null;
+  get scene(): Scene {
+    const isPassed = ({ position }: { readonly position: number }): boolean => position < this.#position;
+    return {
+      tour: this.#captions.findLast(isPassed)?.tour ?? null,
+      lesson: this.#lessons.findLast(isPassed)?.lesson ?? null,
+      messages: null,
+    };
   }
 
   get picture(): Picture {
@@ -175,16 +173,9 @@ export class Replay implements Recorded {
     return this.#messages.between(one, other, this.#position);
   }
 
-  view(isPlaying: boolean): ReplayView {
-    const fact = this.tour === null ? this.#factAt(this.#atMs) : null;
-    return {
-      ...(fact !== null && { text: factText(fact, this.#past.voters.length) }),
-      atMs: this.#atMs,
-      endMs: this.endMs,
-      position: this.#position,
-      events: this.#events.length,
-      isPlaying,
-    };
+  get text(): string | undefined {
+    const fact = this.scene.tour === null ? this.#factAt(this.#atMs) : null;
+    return fact === null ? undefined : factText(fact, this.#past.voters.length);
   }
 
   /** Moves to a time within the trace. All events up to this time are applied. */
@@ -213,7 +204,7 @@ export class Replay implements Recorded {
       ({ tour }, at) => at === 0 || !isSameStep(tour, this.#captions[at - 1]?.tour ?? null),
     );
     const now = steps.findLastIndex(({ position }) => position < this.#position);
-    const isMidStep = this.tour !== null && this.#position < (steps[now + 1]?.position ?? 0);
+    const isMidStep = this.scene.tour !== null && this.#position < (steps[now + 1]?.position ?? 0);
     const other = direction === 1 && isMidStep ? now : now + direction;
     if ((steps[other]?.tour ?? null) === null) this.stepToEvent(direction);
     // Move to the end of the step, where the result that the caption announces is visible.

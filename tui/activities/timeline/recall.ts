@@ -3,13 +3,10 @@
  *
  * @module
  */
-import type { LessonView, ReplayView, TourView } from '../../../src/explain/view/activity-views.ts';
-import type { LinkMessages } from '../../../src/explain/view/link-messages.ts';
 import type { StageAt } from '../../state/cursor.ts';
 import { type EventLines, NO_EVENTS } from '../../state/event-lines.ts';
 import { nextRates } from '../../state/link-rates.ts';
-import { type ClusterView, NO_PICTURE, type Picture } from '../../state/picture.ts';
-import type { Replicas } from '../../state/replicas.ts';
+import { type ClusterView, NO_PICTURE, type Picture, type Scene } from '../../state/picture.ts';
 import { type CaptionedStep, type Direction, isSameStep, type Recorded } from '../replay/recorded.ts';
 import type { TimeLine } from './time-line.ts';
 
@@ -52,40 +49,12 @@ export class Recall implements Recorded {
     return { ...picture, rates };
   }
 
-  get tour(): TourView | null {
-    return this.#moment?.tour ?? null;
-  }
-
-  get lesson(): LessonView | null {
-    return this.#moment?.lesson ?? null;
-  }
-
-  get replicas(): Replicas | null {
-    return this.#moment?.replicas ?? null;
-  }
-
-  get stage(): StageAt | undefined {
-    return this.#moment?.stage;
-  }
-
-  get messages(): LinkMessages | null {
-    return this.#moment?.messages ?? null;
+  get scene(): Scene {
+    return this.#moment ?? { tour: null, messages: null };
   }
 
   eventLines(): EventLines {
     return this.#moment?.events ?? NO_EVENTS;
-  }
-
-  view(isPlaying: boolean): ReplayView {
-    const { moments } = this.#line;
-    return {
-      atMs: this.#atMs,
-      endMs: this.endMs,
-      position: this.#position + 1,
-      events: moments.length,
-      isPlaying,
-      isLive: true,
-    };
   }
 
   moveTo(atMs: number): void {
@@ -106,14 +75,14 @@ export class Recall implements Recorded {
   }
 
   /** A stage of an election counts as an event. */
-  stepToEvent(direction: Direction): void {
+  #stepToEvent(direction: Direction): void {
     const { moments } = this.#line;
     const at = this.#position;
     const lines = moments.findLast((moment, index) => index <= at && isReported(moment))?.events.nextId ?? 0;
     const isOther = (moment: ClusterView): boolean => !isReported(moment) || moment.events.nextId !== lines;
     if (direction === -1) {
       const earlier = moments.findLastIndex((moment, index) => index < at && isOther(moment));
-      this.#moveToPosition(this.stage === undefined ? earlier : at - 1);
+      this.#moveToPosition(this.scene.stage === undefined ? earlier : at - 1);
       return;
     }
     let next = moments.findIndex((moment, index) => index > at && isOther(moment));
@@ -139,7 +108,7 @@ export class Recall implements Recorded {
         : moments.findIndex((moment, index) => index > at && isOther(moment));
     const found = stepOf(moments[other]);
     if (other === -1 || found === null) {
-      if (now === null) this.stepToEvent(direction);
+      if (now === null) this.#stepToEvent(direction);
       else if (direction === 1) this.moveTo(this.endMs);
       return;
     }
