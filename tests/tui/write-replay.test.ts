@@ -7,7 +7,7 @@ import type { Cluster } from '../../src/index.ts';
 import { replayMomentOf } from '../../tui/state/replay-moment.ts';
 import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 import { LiveScreen } from './live-screen.ts';
-import { ringWords } from './screen-lines.ts';
+import { ringWords, screenLines } from './screen-lines.ts';
 
 /** The leader stays in office while the write waits. */
 const PATIENT = { electionTimeoutMinMs: 6_000, electionTimeoutMaxMs: 7_000, rpcTimeoutMs: 20_000 };
@@ -116,6 +116,18 @@ test('the ring shows the new value only from the stage that applies it', () =>
       [...stages].filter(one => !one.startsWith('request')),
       ['append 0', 'acknowledge 0', 'apply 3'],
     );
+  }));
+
+test('the ring keeps the old value if the new values arrive before the record of the commit', () =>
+  withVirtualCluster({ nodes: 3 }, async cluster => {
+    await using screen = new LiveScreen(cluster, 120, 36);
+    for (const line of ['wait until converged', 'put a before']) await cluster.execute(line);
+    await screen.shows(/a .*before/);
+    await screen.reply('set a after');
+    await screen.shows(/has appended[\s\S]*a .*after +after +after/);
+    const following = structuredClone(screen.state.following);
+    Object.assign(following?.record?.write ?? {}, { isCommitted: false, appliedBy: [] });
+    assert.not.match(ringWords(screenLines({ ...screen.state, following }).join('\n')), 'after');
   }));
 
 test.run();
