@@ -82,7 +82,7 @@ async function measure(
       longestPauseBeforeMs,
       acknowledged: load.acknowledged(),
       installed: status.events.filter(
-        ({ node, kind, text }) => node === follower && kind === 'snapshot' && text.startsWith('installed'),
+        ({ node, detail }) => node === follower && detail?.code === 'snapshot-installed',
       ).length,
       snapshotBytes: status.nodes[leader]?.dataBytes ?? 0,
     };

@@ -76,7 +76,7 @@ test('status and the screen show a learner and its snapshot, and a learner may l
   withVirtualCluster({ config: { snapshotEntries: 10 } }, async cluster => {
     await run(cluster, 'transfer 0', ...[...'abcd'].map(key => `redis setrange ${key} 900000 x`));
     for (let write = 0; write < 30; write++) await run(cluster, 'incr n');
-    await run(cluster, 'snapshot 0', 'delay 0 2 100ms', 'disk 2 lose');
+    await run(cluster, 'snapshot 0', 'bandwidth 0 2 2MB/s', 'disk 2 lose');
     const status = await cluster.waitFor(now => /snapshot, [1-9][\d.]*M/.test(statusText(now)));
     const text = statusText(status);
     assert.match(text, /2 of 3 voters up, 2 needed, 1 learner/);
