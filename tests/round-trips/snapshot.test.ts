@@ -39,9 +39,9 @@ function windowOf({ script, a, c }: Script): number {
 }
 
 for (const [chunks, roundTripMs, roundTrips, chunkBytes] of [
-  [128, 160, 8, DEFAULT_DRIVER_LIMITS.snapshotChunkBytes],
+  [128, 160, 6, DEFAULT_DRIVER_LIMITS.snapshotChunkBytes],
   [128, 2, 3, SMALL_CHUNK_BYTES],
-  [128, 600, 5, SMALL_CHUNK_BYTES],
+  [128, 600, 4, SMALL_CHUNK_BYTES],
   [12, 40, 2, SMALL_CHUNK_BYTES],
   [512, 40, 6, SMALL_CHUNK_BYTES],
 ] as const) {
