@@ -46,8 +46,13 @@ interface Row {
   readonly builds: readonly (readonly number[])[];
   /** Present if the figure is a rate. */
   readonly operations?: number;
-  /** @property goal lowest speed of this build, as a share of the peer's speed */
-  readonly peer?: { readonly name: string; readonly seconds: readonly number[]; readonly goal: number };
+  readonly peer?: {
+    readonly name: string;
+    /** Seconds of each round: first of this build, and then of the peer. */
+    readonly turns: readonly (readonly number[])[];
+    /** Lowest speed of this build, as a share of the peer's speed. */
+    readonly goal: number;
+  };
 }
 
 type Measure = (clusters: readonly Cluster[], flags: BenchFlags) => Promise<readonly Row[]>;
@@ -101,17 +106,20 @@ const commands =
       if (perSecond === undefined) throw new Error(`redis-benchmark has printed no rate:\n${stdout}`);
       return count / Number(perSecond);
     };
-    const redis = await startReplicatedRedis(flags.port + 2 * PORTS_APART);
-    try {
-      const ports = [
-        redis.port,
-        ...(await Promise.all(clusters.map(({ served }) => leaderPort(served.ports)))),
-      ];
+    const measure = async (ports: readonly number[]): Promise<number[][]> => {
       if (command === 'get') for (const port of ports) await load(port, 'set', 4_000);
       const rounds = ports.map(port => () => load(port, command, operations));
       await inTurns(rounds, WARM_UP_ROUNDS);
-      const [seconds = [], ...builds] = await inTurns(rounds, flags.rounds);
-      return [{ name, builds, operations, peer: { name: 'Redis', seconds, goal: SHARE_OF_REDIS } }];
+      return inTurns(rounds, flags.rounds);
+    };
+    const leaders = await Promise.all(clusters.map(({ served }) => leaderPort(served.ports)));
+    // Two builds are compared without Redis, because a round of large values takes longer after one of Redis.
+    const builds = leaders.length > 1 ? await measure(leaders) : null;
+    const redis = await startReplicatedRedis(flags.port + 2 * PORTS_APART);
+    try {
+      const turns = await measure([...leaders.slice(0, 1), redis.port]);
+      const peer = { name: 'Redis', turns, goal: SHARE_OF_REDIS };
+      return [{ name, builds: builds ?? turns.slice(0, 1), operations, peer }];
     } finally {
       await redis.stop();
     }
@@ -131,7 +139,8 @@ const clientGet: Measure = async (clusters, flags) => {
     },
   );
   const [seconds = [], ...builds] = await inTurns(rounds, flags.rounds);
-  return [{ name: 'raftkv client get', builds, peer: { name: 'node -e 0', seconds, goal: 0.5 } }];
+  const peer = { name: 'node -e 0', turns: [...builds.slice(0, 1), seconds], goal: 0.5 };
+  return [{ name: 'raftkv client get', builds, peer }];
 };
 
 /** By the word that selects them. */
@@ -174,17 +183,18 @@ export async function benchEveryday(flags: BenchFlags): Promise<void> {
 }
 
 /** Adds the row to the targets, and returns its line of the table. */
-function report({ name, builds: [own = [], other], operations, peer }: Row, { targets }: BenchFlags): string {
-  const speed = (seconds: readonly number[]) => spreadOf(own.map((mine, at) => (seconds[at] ?? 0) / mine));
-  const { median } = spreadOf(own);
+function report({ name, builds, operations, peer }: Row, { targets }: BenchFlags): string {
+  const speed = ([own = [], other = []]: Row['builds']) =>
+    spreadOf(own.map((mine, at) => (other[at] ?? 0) / mine));
+  const { median } = spreadOf(builds[0] ?? []);
   const figure =
     operations === undefined ? `${thousands(1000 * median)} ms` : `${thousands(operations / median)}/s`;
-  const ofOther = other === undefined ? '' : showSpread(speed(other), 2);
+  const ofOther = builds.length > 1 ? showSpread(speed(builds), 2) : '';
   if (peer === undefined) {
     targets.add({ measure: name, value: median, shown: figure, better: 'lower', floor: null, goal: null });
     return `| ${name} | ${figure} | ${ofOther} | |`;
   }
-  const ofPeer = speed(peer.seconds);
+  const ofPeer = speed(peer.turns);
   const shown = showSpread(ofPeer, 2);
   const measure = `${name}, speed ÷ ${peer.name}`;
   targets.add({ measure, value: ofPeer.median, shown, better: 'higher', floor: null, goal: peer.goal });
