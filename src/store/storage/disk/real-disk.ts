@@ -35,7 +35,7 @@ import { renameFile } from './rename-file.ts';
  * Maximum amount of data that is synced in the caller's thread. More takes longer than the two wake-ups of the thread pool, and many times
  * longer while other programs also write much.
  */
-const SYNCED_AT_ONCE_BYTES = 128 * 1024;
+const SYNCED_AT_ONCE_BYTES = 512 * 1024;
 
 export type SyncMode = 'blocking' | 'async';
 

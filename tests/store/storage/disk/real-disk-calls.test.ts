@@ -194,15 +194,15 @@ test('only a log file on a blocking disk is synced in the thread, and the mode m
   assert.is(new RealDisk(root, 'async').syncMode, 'async');
 });
 
-test('more than 128 KiB since the last sync are synced outside the thread', () => {
+test('more than 512 KiB since the last sync are synced outside the thread', () => {
   const file = new RealDisk(root).create('log', 'log');
   withSyncs(({ sync, end }) => {
     const syncAfter = (...lengths: readonly number[]): string => {
       for (const length of lengths) file.write(new Uint8Array(length), 0);
       return sync(file);
     };
-    assert.is(syncAfter(128 * KIB), 'blocking; done ok');
-    assert.equal([syncAfter(128 * KIB, 1), end()], ['async', 'done ok']);
+    assert.is(syncAfter(512 * KIB), 'blocking; done ok');
+    assert.equal([syncAfter(512 * KIB, 1), end()], ['async', 'done ok']);
     assert.is(syncAfter(1), 'blocking; done ok');
   });
   file.close();
