@@ -10,6 +10,7 @@
  *
  * @module
  */
+import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { allowedMemory } from '../../base/system/allowed-memory.ts';
 import { replaceMemoryReducer } from '../../base/system/idle-collector.ts';
@@ -39,9 +40,13 @@ const WARM_FLAGS = '--turbofan --minimum-invocations-after-ic-update=500';
  * A node's heap is small, and its data and buffers lie outside. V8 counts them against the limit of that heap, so each 10 MB would start a full
  * collection. With these flags, the limit has a minimum and grows with the data.
  */
-const RARE_COLLECTION_FLAGS = '--initial-old-space-size=64 --external-memory-accounted-in-global-limit';
-/** Memory per thread from which the further garbage fits. */
-const ROOMY_BYTES = 2 ** 30;
+const rareCollectionFlags = (heapMb: number): string =>
+  `--initial-old-space-size=${heapMb} --external-memory-accounted-in-global-limit`;
+/** The minimum is this share of a thread's memory, so that the further garbage fits. */
+const GARBAGE_SHARE = 1 / 16;
+/** With less memory than this needs, V8 keeps its defaults. */
+const MIN_HEAP_MB = 64;
+const MAX_HEAP_MB = 128;
 
 /** With a heap limit of the user, the data may exceed V8's global limit. V8 would then collect without a pause. */
 const HEAP_FLAG = /max.(old.space|heap).size/;
@@ -69,8 +74,10 @@ export function setEngineFlags(
 ): void {
   if (!isMeasured(process.versions.node) || !hasUsualCompilers()) return;
   replaceMemoryReducer();
-  if (allowedBytes >= nodeThreads * ROOMY_BYTES && !isGiven(HEAP_FLAG))
-    setFlagsFromString(RARE_COLLECTION_FLAGS);
+  const heapMb = Math.min(MAX_HEAP_MB, Math.floor((GARBAGE_SHARE * allowedBytes) / nodeThreads / 2 ** 20));
+  if (heapMb >= MIN_HEAP_MB && !isGiven(HEAP_FLAG)) setFlagsFromString(rareCollectionFlags(heapMb));
+  // Without a free processor, the helper threads of a scavenge only wait for each other.
+  if (nodeThreads >= availableParallelism()) setFlagsFromString('--no-parallel-scavenge');
   const isMany = nodeThreads >= MANY_NODE_THREADS;
   setFlagsFromString(`${COMMON_FLAGS} ${isMany ? COLD_FLAGS : FEW_THREADS_FLAGS}`);
   if (!isMany) return;
