@@ -149,11 +149,12 @@ export interface GatewayCommand extends CommandDescription {
    * all earlier commands are answered, and later commands wait for its reply.
    */
   readonly order: 'inline' | 'exclusive';
-  /** `args` excludes the command name. The number of arguments already matches `arity`. */
+  /** `args` excludes the command name. The number of arguments already matches `arity`. `isQueued` is true in EXEC. */
   readonly run: (
     client: Client,
     args: readonly string[],
     gateway: GatewayServices,
+    isQueued?: boolean,
   ) => CommandResultReply | Promise<CommandResultReply>;
 }
 

@@ -74,6 +74,20 @@ test(
 );
 
 test(
+  'WAIT in a transaction does not wait for a silent node',
+  inCluster(async ({ cluster, leader, other, connect }) => {
+    const client = await connect(leader);
+    await cluster.execute(`isolate ${other}`);
+    const startMs = performance.now();
+    assert.deepEqual(await client.multi().incr('n').wait(2, 0).exec(), [
+      [null, 1],
+      [null, 1],
+    ]);
+    assert.equal(Math.round((performance.now() - startMs) / 100), 0);
+  }),
+);
+
+test(
   'WAITAOF counts no copy in memory',
   inCluster(async ({ follower, connect }) => {
     const client = await connect(follower);

@@ -29,22 +29,24 @@ function wrongNumbers(counts: readonly string[], timeout: string): Reply | undef
   return timeout.startsWith('-') ? TIMEOUT_NEGATIVE : undefined;
 }
 
-function wait(
-  _client: Client,
-  [count = '', timeout = '']: readonly string[],
-  gateway: GatewayServices,
-): Reply | Promise<Reply> {
-  return wrongNumbers([count], timeout) ?? countCopies(gateway, Number(count), Number(timeout));
-}
+/** As in Redis, a transaction waits for no node. */
+const wait: GatewayCommand['run'] = (_client, [count = '', timeout = ''], gateway, isQueued) =>
+  wrongNumbers([count], timeout) ?? countCopies(gateway, isQueued ? 0 : Number(count), Number(timeout));
 
-async function waitAof(_client: Client, args: readonly string[], gateway: GatewayServices): Promise<Reply> {
-  const [local = '', replicas = '', timeout = ''] = args;
+const waitAof: GatewayCommand['run'] = async (
+  _client,
+  [local = '', replicas = '', timeout = ''],
+  gateway,
+  isQueued,
+) => {
   const wrong = wrongNumbers([local, replicas], timeout);
   if (wrong !== undefined) return wrong;
   if (Number(local) > 1) return NUMLOCAL;
   const { isOnDisk } = writeCopies(gateway.engine, gateway.settings);
-  return isOnDisk ? [1, await countCopies(gateway, Number(replicas), Number(timeout))] : [0, 0];
-}
+  return isOnDisk
+    ? [1, await countCopies(gateway, isQueued ? 0 : Number(replicas), Number(timeout))]
+    : [0, 0];
+};
 
 const common = { group: 'server', order: 'exclusive' } as const;
 
@@ -89,7 +91,7 @@ export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
     arity: 3,
     summary: 'Returns the number of other nodes that have the writes of this client',
     difference:
-      'A majority has every acknowledged write, so WAIT returns that number at once if it is enough. Otherwise it asks the other nodes. Even with the timeout 0, it does not wait for a node that is down, or silent for a second.',
+      'A majority has every acknowledged write, so WAIT returns that number at once if it is enough, and in a transaction. Otherwise it asks the other nodes. Even with the timeout 0, it does not wait for a node that is down, or silent for a second.',
     run: wait,
   },
   {

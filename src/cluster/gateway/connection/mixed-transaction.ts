@@ -88,7 +88,7 @@ export async function runQueued(
     : permissionRefusal(client.state, command.role ?? 'read-only', command.name);
   if (refused !== null) return refused;
   try {
-    const reply = await command.run(client, args.slice(1), gateway);
+    const reply = await command.run(client, args.slice(1), gateway, true);
     return reply === NO_REPLY ? null : reply;
   } catch (reason) {
     return error(`ERR ${messageOf(reason)}`);
