@@ -109,6 +109,9 @@ test('keys break the selected client and no other', () => {
   assert.equal(sent(second, 'H'), ['clients heal']);
 });
 
+test('the past shows no client, so Enter explains none', () =>
+  assert.is(press({ ...open(), present: open() }, 'enter').state.mode.kind, 'panels'));
+
 test('the key that silenced a client lets it go on', () => {
   const second = press(press(open(), 'down').state, 'down').state;
   assert.equal(sent(second, 'p'), ['clients heal 2']);

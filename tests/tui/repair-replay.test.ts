@@ -138,6 +138,22 @@ test('the panels without a past show nothing of the present there', () =>
     }
   }));
 
+test('in the past, Enter opens no key of the present', () =>
+  withScreen(3, async screen => {
+    await screen.reply('get x');
+    await sleep(2_000);
+    await screen.reply('put a-later 1');
+    screen.press('7');
+    await screen.shows(/a-later +1 B/);
+    screen.press('home');
+    while (!screen.text().includes('PAST') || /a-later +1 B/.test(screen.text())) screen.press('[');
+    screen.press('enter');
+    assert.not.match(screen.text(), 'Key a-later');
+    screen.press('escape');
+    screen.press('enter');
+    await screen.shows(/Key a-later/);
+  }));
+
 test('the event about a partition names all nodes that are lost', () =>
   withScreen(5, async (screen, cluster) => {
     await run(cluster, 'partition 0,1 | 2,3,4');

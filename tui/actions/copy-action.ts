@@ -8,7 +8,7 @@ import { clockTime } from '../../src/base/display/format.ts';
 import { textOfBytes } from '../../src/base/stored-text.ts';
 import { fateText, messageText } from '../../src/explain/view/messages.ts';
 import { selectedClient } from '../state/lists/clients.ts';
-import { selectedKey } from '../state/lists/key-list.ts';
+import { markedKey } from '../state/lists/key-list.ts';
 import { selectedMessage } from '../state/lists/message-list.ts';
 import { entryCursor, selectedEvent } from '../state/lists/selection.ts';
 import type { State } from '../state/state.ts';
@@ -50,7 +50,7 @@ function selectedText(state: State): string | null {
     case 'events':
       return eventText(state);
     case 'store': {
-      const key = selectedKey(state)?.key;
+      const key = markedKey(state)?.key;
       return key === undefined ? null : (textOfBytes(key) ?? key);
     }
     case 'messages': {

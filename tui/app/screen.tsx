@@ -38,7 +38,7 @@ import type { Theme } from '../theme/theme.ts';
 
 const Unrecorded = () => (
   <Panel>
-    <Line as="dim">not recorded; esc returns to the present</Line>
+    <Line as="dim">not recorded in the past</Line>
   </Panel>
 );
 

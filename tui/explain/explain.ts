@@ -14,7 +14,7 @@ import { reachableVoters } from '../../src/explain/texts/quorum-effect.ts';
 import { isRecorded, leaderOf, votingOf } from '../../src/explain/texts/voting.ts';
 import type { EntryKnowledge } from '../state/entry-content.ts';
 import { isSameClient, selectedClient } from '../state/lists/clients.ts';
-import { selectedKey } from '../state/lists/key-list.ts';
+import { markedKey } from '../state/lists/key-list.ts';
 import { selectedMessage } from '../state/lists/message-list.ts';
 import { entryCursor, selectedEvent } from '../state/lists/selection.ts';
 import type { State, Subject } from '../state/state.ts';
@@ -94,7 +94,7 @@ export function selectedSubject(state: State): Subject | null {
       return at === null ? { kind: 'node', node } : { kind: 'entry', at };
     }
     case 'store': {
-      const key = selectedKey(state)?.key;
+      const key = markedKey(state)?.key;
       return key === undefined ? null : { kind: 'key', key };
     }
     case 'nodes':

@@ -59,8 +59,9 @@ function keysAtCursor({ store, replicas, present, pastReplicas }: State): Pick<S
 function ComparedKeys({ store, replicas }: { readonly store: StoreView; readonly replicas: Replicas }) {
   const view = { state: { ...useAppState(), store }, theme: useTheme() };
   const { width, height } = usePanel();
-  const { focus, storeScroll } = view.state;
-  const isFocused = focus === 'store';
+  const { focus, present } = view.state;
+  const isFocused = focus === 'store' && present === null;
+  const storeScroll = present === null ? view.state.storeScroll : 0;
   const remark = store.problem || listRemark(store);
   const keys = listedKeys(view.state);
   const room = Math.max(0, height - 1 - watchedRows(store) - Number(remark !== null));
@@ -104,9 +105,10 @@ export function KeysPanel() {
   const { store, replicas } = keysAtCursor(state);
   if (!isOverview(state) && !isRecorded(state)) return <StorePanel />;
   if (store === null || replicas === null || (store.problem !== '' && status?.term === 0)) {
+    const reason = state.present === null ? 'reading …' : 'not recorded in the past';
     return (
       <Panel>
-        <Line as="dim">{isRecorded(state) ? 'a trace contains no keys' : 'reading …'}</Line>
+        <Line as="dim">{isRecorded(state) ? 'a trace contains no keys' : reason}</Line>
       </Panel>
     );
   }

@@ -38,17 +38,16 @@ export const CLIENT_ORDERS: readonly SortColumn<ShownClient>[] = [
   { name: 'calls', value: ({ callsPerSecond }) => callsPerSecond, isDescending: true },
 ];
 
-type Listed = Pick<State, 'clients' | 'client' | 'clientOrder'>;
-
-export const listedClients = ({ clients, clientOrder }: Pick<Listed, 'clients' | 'clientOrder'>) =>
+export const listedClients = ({ clients, clientOrder }: Pick<State, 'clients' | 'clientOrder'>) =>
   ordered(clients?.clients ?? [], CLIENT_ORDERS, clientOrder);
 
-export const selectedClient = (state: Listed): ShownClient | null =>
-  listedClients(state)[state.client] ?? null;
+/** The past lists no clients, so none is selected there. */
+export const selectedClient = (state: State): ShownClient | null =>
+  state.present === null ? (listedClients(state)[state.client] ?? null) : null;
 
 /** Returns the position of the selected client in the new list. If this client has disconnected, the next one is selected. */
 export function placeOfSelected(state: State, next: ClientsView): number {
-  const selected = selectedClient(state);
+  const selected = listedClients(state)[state.client] ?? null;
   const place =
     selected === null
       ? -1

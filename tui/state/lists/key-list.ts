@@ -49,3 +49,7 @@ export function withSelectedKey(state: State, store: StoreView): Pick<State, 'st
 }
 
 export const selectedKey = (state: State): StoredKey | null => listedKeys(state)[state.storeScroll] ?? null;
+
+/** The key that the user can open or copy. The past lists other keys, so it has none. */
+export const markedKey = (state: State): StoredKey | null =>
+  state.present === null ? selectedKey(state) : null;
