@@ -74,7 +74,7 @@ function buildEarlier(reference: string): EarlierBuild {
     const hasSamePackages = git(['diff', '--quiet', commit, '--', 'package-lock.json']) !== null;
     if (hasSamePackages) symlinkSync(join(ROOT, 'node_modules'), join(root, 'node_modules'));
     else execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: root });
-    execFileSync(process.execPath, [join(root, 'scripts/build.js')]);
+    execFileSync(process.execPath, [join(root, 'scripts/build.js')], { cwd: root });
     return { commit: commit.slice(0, 12), folder: join(root, 'dist'), remove };
   } catch (error) {
     remove();
