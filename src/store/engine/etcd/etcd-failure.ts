@@ -39,6 +39,8 @@ export function outcomeOf({ code, message, refusal }: EtcdFailure): Failure {
 
 /** Returns the first line, without the text that gRPC adds. */
 function plainText(text: string): string {
+  // etcd3 closes a connection after one of its calls has failed. gRPC then ends the waiting calls with this text.
+  if (text.includes('Channel closed before call started')) return 'the connection to etcd has failed';
   const [line = ''] = text.split('\n', 1);
   return line.replace(/^(\w+: )?\d+ [A-Z_]+: /, '').replace(/\. Resolution note:.*$/, '');
 }
