@@ -73,9 +73,7 @@ async function compare(
   });
   await fc.assert(property, { numRuns: HISTORIES, endOnFailure: true });
   const share = violations / triesOf(HISTORIES);
-  // Among the many seeds of a search, some draw few violations by chance.
-  const margin = process.env.TEST_SEED === undefined ? 0.1 : 0;
-  assert.ok(share > margin && share < 1 - margin, `${violations} histories have a violation`);
+  assert.ok(share > 0.1 && share < 0.9, `${violations} histories have a violation`);
 }
 
 test('a register has one verdict in all formats', () =>
