@@ -33,6 +33,7 @@ export const RELEASES: readonly Release[] = [
   { version: '0.14.0', commit: '30a0b19', level: 14 },
   { version: '0.15.0', commit: 'a6c6aba', level: 14 },
   { version: '0.16.0', commit: '42ce937', level: 14 },
+  { version: '0.17.0', commit: 'cad1d2f', level: 15 },
 ];
 
 export const RELEASED_LEVEL = Math.max(...RELEASES.map(({ level }) => level));

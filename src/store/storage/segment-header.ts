@@ -20,7 +20,7 @@ import { StorageError } from './storage-error.ts';
 
 export const SEGMENT_HEADER_BYTES = 128;
 /** Newest supported format. A segment with a later format may contain entries that only a later program understands. */
-export const NEWEST_FORMAT = 15;
+export const NEWEST_FORMAT = 16;
 const OLDEST_FORMAT = 1;
 const MAGIC = 'RKVLOG\r\n';
 const CLUSTER_ID_BYTES_MAX = 40;
