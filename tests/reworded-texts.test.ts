@@ -13,7 +13,6 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { controlAnswer } from '../src/cluster/chaos/harness-controls.ts';
 import { AttachedControls } from '../src/cluster/chaos/remote/attached-controls.ts';
-import { faultPeriods } from '../src/cluster/chaos/script/fault-periods.ts';
 import { runScript, type ScriptStep } from '../src/cluster/chaos/script/run-script.ts';
 import { parseScript } from '../src/cluster/chaos/script/script.ts';
 import { eventOf } from '../src/cluster/common/events/event-text.ts';
@@ -214,21 +213,6 @@ test('the replay page lists the same commands', async () => {
   });
   assert.ok(commands.includes('kill random 1') && commands.includes('heal'), commands.join('; '));
   assert.ok(commands.some(line => line.startsWith('filter')));
-});
-
-test('a report draws the same faults', () => {
-  const periodsOf = (all: readonly ScriptStep[]) =>
-    faultPeriods(all, Number.MAX_SAFE_INTEGER).map(({ kind, fromMs, toMs }) => ({ kind, fromMs, toMs }));
-  const others = steps.map(step => ({
-    ...inVersion('wording', step, 'action', 'command'),
-    result: inVersion('wording', step.result, 'data', 'text'),
-  }));
-  assert.equal(periodsOf(others), periodsOf(steps));
-  assert.equal(
-    periodsOf(steps).map(({ kind }) => kind),
-    ['drop', 'kill', 'pause', 'partition'],
-  );
-  assert.ok(periodsOf(steps).every(({ toMs }) => toMs < Number.MAX_SAFE_INTEGER));
 });
 
 test('the nemesis records the nodes that the cluster chose', async () => {

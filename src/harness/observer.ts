@@ -70,7 +70,7 @@ const UNSHOWN_EVENTS: ReadonlySet<string> = new Set(['kv']);
 interface ObserverOptions {
   /** Time between two polls. */
   readonly intervalMs?: number;
-  readonly onStatus?: (status: ClusterStatus) => void;
+  readonly onStatus?: (status: ClusterStatus, atMs: number) => void;
 }
 
 export class Observer {
@@ -134,8 +134,8 @@ export class Observer {
   }
 
   #take(status: ClusterStatus): void {
-    this.#onStatus?.(status);
     const atMs = this.#nowMs();
+    this.#onStatus?.(status, atMs);
     this.#electionTimeoutMs = status.electionTimeoutMs;
     this.#term = Math.max(this.#term, status.term);
     if (status.leader !== null) this.#firstTerm ??= status.term;

@@ -12,7 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../src/base/text/errors.ts';
 import { print } from '../../src/cluster/chaos/language/print.ts';
 import { END_REQUEST } from '../../src/cluster/chaos/owner-requests.ts';
-import { startsFault } from '../../src/cluster/chaos/script/fault-periods.ts';
+import { startsFault } from '../../src/cluster/chaos/script/fault-actions.ts';
 import { runScript, type ScriptReport, type ScriptStep } from '../../src/cluster/chaos/script/run-script.ts';
 import { commandsIn, type Script, type Statement } from '../../src/cluster/chaos/script/script.ts';
 import { isInterrupted } from '../../src/cluster/chaos/script/until-abort.ts';

@@ -9,7 +9,7 @@ import { loadMatrix } from '../../base/config/load-config.ts';
 import { fromHome } from '../../base/text/home-path.ts';
 import { print } from '../../cluster/chaos/language/print.ts';
 import type { DrawnFault } from '../../cluster/chaos/language/random-fault.ts';
-import { drawnFaultsOf, endsFault, startsFault } from '../../cluster/chaos/script/fault-periods.ts';
+import { drawnFaultsOf, endsFault, startsFault } from '../../cluster/chaos/script/fault-actions.ts';
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
 import type { FaultTargets } from '../../cluster/control/handle.ts';
 

@@ -5,7 +5,6 @@
  */
 import { basename } from 'node:path';
 import { grouped, plainCount } from '../../base/text/count.ts';
-import { faultPeriods } from '../../cluster/chaos/script/fault-periods.ts';
 import {
   circumstanceLines,
   failureLines,
@@ -18,6 +17,7 @@ import { withNumbers } from '../../cluster/common/events/event-text.ts';
 import { runMetadataOf } from '../../harness/report/collect-metadata.ts';
 import type { JunitCase } from '../../harness/report/junit.ts';
 import type { ReportedStep, ScriptResult } from '../../harness/report/script-page.ts';
+import { faultPeriods } from './fault-periods.ts';
 import type { ScriptJson } from './script-json.ts';
 import type { ScriptRun } from './script-run.ts';
 
@@ -146,8 +146,9 @@ export function reportOf(run: FinishedRun): ScriptResult | null {
     elapsedMs,
     expectations,
     steps: steps.map(reportedStep),
-    faults: faultPeriods(steps, elapsedMs),
-    ...observed,
+    faults: faultPeriods(observed.faultChanges.all, steps, elapsedMs),
+    timeline: observed.timeline,
+    measurements: observed.measurements,
     command,
     circumstances: runMetadataOf(run.startedAt, {
       'election timeout': `${grouped(config.electionTimeoutMinMs)}–${grouped(config.electionTimeoutMaxMs)} ms`,

@@ -30,6 +30,7 @@ import { Observer, type Timeline } from '../../harness/observer.ts';
 import { pause } from '../../harness/pause.ts';
 import { ignoredConfigNotes, overrulingOf } from '../../sim/cluster/simulated-script.ts';
 import { loadStart } from '../serve/served-nodes.ts';
+import { FaultChanges } from './fault-periods.ts';
 import { scriptLoad } from './script-load.ts';
 import { ScriptTrace } from './script-trace.ts';
 
@@ -56,7 +57,11 @@ export interface ScriptRun {
   readonly steps: readonly ScriptStep[];
   /** The outcomes of the calls that `start` has left open. Kept like the steps. */
   readonly lateReplies: readonly ScriptReply[];
-  readonly observed: { readonly timeline: Timeline; readonly measurements: Measurements | null } | null;
+  readonly observed: {
+    readonly timeline: Timeline;
+    readonly measurements: Measurements | null;
+    readonly faultChanges: FaultChanges;
+  } | null;
   /** What the script needs beyond Raft, if a node program has failed it. */
   readonly needs?: string;
 }
@@ -144,6 +149,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
   const steps: ScriptStep[] = [];
   const lateReplies: ScriptReply[] = [];
   const trace = settings.trace === undefined ? null : new ScriptTrace(settings.trace, file.script);
+  const faultChanges = new FaultChanges();
   let startedMs = 0;
   let observer = null as Observer | null;
   let observed: ScriptRun['observed'] = null;
@@ -156,8 +162,10 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
       if (keeps !== 'report') return;
       observer = new Observer(controlsOf(cluster), () => monotonicMs() - startedMs, {
         intervalMs: POLL_INTERVAL_MS,
+        onStatus: (status, atMs) => faultChanges.look(status, atMs),
       });
     },
+    onBegin: () => faultChanges.beginStep(),
     sleep: ms => pause(ms, signal),
     onFault: settings.onFault,
     beforeVerdict: settings.beforeVerdict,
@@ -171,6 +179,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
       onStep?.(step);
       // Records the state now, because the next step may undo this one at once.
       await observer?.look();
+      faultChanges.endStep();
     },
     beforeEnd: async ({ elapsedMs }, sender) => {
       if (observer === null) return;
@@ -180,7 +189,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
         ({ action }) => withoutTry(action).kind === 'workload',
       );
       if (hasWorkload) await cluster.execute('workload stop', sender);
-      observed = { timeline, measurements: scriptLoad(steps, startedMs, elapsedMs) };
+      observed = { timeline, measurements: scriptLoad(steps, startedMs, elapsedMs), faultChanges };
     },
   }).catch(async error => {
     await observer?.stop();

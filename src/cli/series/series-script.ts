@@ -23,7 +23,7 @@ import {
 } from '../../cluster/chaos/language/command-table.ts';
 import { isOfHistory } from '../../cluster/chaos/language/condition.ts';
 import { print } from '../../cluster/chaos/language/print.ts';
-import { startsFault } from '../../cluster/chaos/script/fault-periods.ts';
+import { startsFault } from '../../cluster/chaos/script/fault-actions.ts';
 import {
   type CommandStatement,
   commandsIn,

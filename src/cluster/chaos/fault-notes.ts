@@ -11,7 +11,7 @@ import { nextNode } from './language/commands/cluster.ts';
 import type { CommandAnswer, ExecutionContext } from './language/execution/execution-context.ts';
 import { isMember, resolvePick } from './language/execution/resolve-nodes.ts';
 import type { Caller } from './language/execution/session-clients.ts';
-import { startsFault } from './script/fault-periods.ts';
+import { startsFault } from './script/fault-actions.ts';
 
 export async function runWithFaultNotes(
   action: PlainAction,

@@ -12,4 +12,9 @@ export interface FaultPeriod {
   readonly answer?: string;
   readonly fromMs: number;
   readonly toMs: number;
+  /** Set for what a partial repair has left of an earlier fault, such as `kill 2` after `kill 1,2` and `revive 1`. */
+  readonly isRest?: true;
 }
+
+export const faultCount = (periods: readonly FaultPeriod[]): number =>
+  periods.filter(({ isRest }) => isRest !== true).length;

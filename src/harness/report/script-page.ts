@@ -6,7 +6,7 @@
 
 import { plainCount } from '../../base/text/count.ts';
 import { shorten } from '../../base/text/shorten.ts';
-import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import { type FaultPeriod, faultCount } from '../../contract/faults/fault-period.ts';
 import type { Violation } from '../check.ts';
 import { withFirstNumbers } from '../history/proof-text.ts';
 import { lengthOf } from '../load/gaps.ts';
@@ -133,7 +133,7 @@ function tilesOf({ ok, steps, expectations, elapsedMs, faults, timeline, measure
     { ...countTile(expectations, 'expectation held', 'expectations held'), tone: ok ? 'good' : 'bad' },
     countTile(steps.length, 'step'),
     { name: 'seconds', value: (elapsedMs / 1000).toFixed(1) },
-    countTile(faults.length, 'fault'),
+    countTile(faultCount(faults), 'fault'),
     countTile(leaders.size, 'leader seen', 'leaders seen'),
     { name: 'highest term', value: timeline.term },
   ];
@@ -219,7 +219,7 @@ export function scriptsPage(links: readonly ScriptLink[]): string {
         'expectations held',
       ),
       countTile(
-        sum(({ faults }) => faults.length),
+        sum(({ faults }) => faultCount(faults)),
         'fault',
       ),
       { name: 'seconds', value: (sum(({ elapsedMs }) => elapsedMs) / 1000).toFixed(1) },

@@ -6,7 +6,7 @@
 
 import { count } from '../../base/text/count.ts';
 import { colourOf } from '../../contract/faults/fault-kinds.ts';
-import type { FaultPeriod } from '../../contract/faults/fault-period.ts';
+import { type FaultPeriod, faultCount } from '../../contract/faults/fault-period.ts';
 import { GAP_MS, lengthOf } from '../load/gaps.ts';
 import type { Measurements } from '../load/measure.ts';
 import type { MatrixChange, Timeline } from '../observer.ts';
@@ -145,7 +145,7 @@ export function timelineSections(over: OverTime): readonly Section[] {
 /** In virtual time, a command and its change of the matrix have one time, which two clocks round differently. */
 const ROUNDING_MS = 0.001;
 
-/** A period lasts until its repair has replied. The matrix can be perfect earlier, and then a fault of the matrix has ended. */
+/** In a test, a period lasts until its repair has replied. The matrix can be perfect earlier, and then a fault of the matrix has ended. */
 function shownEndOf({ kind, line, fromMs, toMs }: FaultPeriod, matrices: readonly MatrixChange[]): number {
   if (!['partition', 'drop'].includes(colourOf(kind)) || /\bfilter\b/i.test(line)) return toMs;
   // The first change may still show the repair of an earlier fault.
@@ -229,12 +229,16 @@ function faultSection({ faults }: OverTime): readonly Section[] {
   if (faults.length === 0) return [];
   const rows = faults
     .toSorted((a, b) => a.fromMs - b.fromMs)
-    .map(({ line, fromMs, toMs }) => [inSeconds(fromMs), inSeconds(toMs), line]);
+    .map(({ line, fromMs, toMs, isRest }) => [
+      inSeconds(fromMs),
+      inSeconds(toMs),
+      isRest ? `still ${line}` : line,
+    ]);
   return [
     {
       id: 'faults',
       title: 'Faults',
-      body: table(['from s', 'to s', 'command'], rows, count(faults.length, 'fault')),
+      body: table(['from s', 'to s', 'command'], rows, count(faultCount(faults), 'fault')),
     },
   ];
 }

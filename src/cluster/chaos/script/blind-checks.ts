@@ -6,7 +6,7 @@
 import { activeFaultsOf } from '../../../contract/faults/active-faults.ts';
 import type { ClusterStatus } from '../../../contract/status/status.ts';
 import { isOfHistory } from '../language/condition.ts';
-import { startsFault } from './fault-periods.ts';
+import { startsFault } from './fault-actions.ts';
 import type { ScriptStep } from './run-script.ts';
 
 export interface BlindCheck {

@@ -6,7 +6,7 @@
 import { isPerfect, linkSettings } from '../../../contract/link-faults.ts';
 import type { LinkStatus } from '../../../contract/status/status.ts';
 import type { ClientsStatus } from '../../control/clients/client-api.ts';
-import { drawnFaultsOf, startsFault } from './fault-periods.ts';
+import { drawnFaultsOf, startsFault } from './fault-actions.ts';
 import type { ScriptStep } from './run-script.ts';
 
 export interface IdleFault {

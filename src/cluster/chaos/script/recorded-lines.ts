@@ -17,7 +17,7 @@ import { words } from '../language/quote.ts';
 import type { NodePick } from '../language/selector.ts';
 import type { Draft, DraftLine } from '../language/session-recording.ts';
 import { tokenize } from '../language/tokenizer.ts';
-import { drawnFaultsOf } from './fault-periods.ts';
+import { drawnFaultsOf } from './fault-actions.ts';
 import {
   ignoresRoles,
   isOfTime,

@@ -16,7 +16,7 @@ import { textsIn } from '../language/word.ts';
 import type { WorkloadCounts } from '../language/workload.ts';
 import { beginRequest, processClockMs } from '../owner-requests.ts';
 import { type BlindCheck, BlindChecks, isHistoryCheck } from './blind-checks.ts';
-import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.ts';
+import { drawnFaultsOf, endsFault, startsFault } from './fault-actions.ts';
 import { IdleDisks } from './idle-disks.ts';
 import { type IdleFault, IdleFaults } from './idle-faults.ts';
 import { runScript, type ScriptContext, type ScriptReport, type ScriptStep } from './run-script.ts';
