@@ -35,6 +35,8 @@ export interface RouterOptions {
   readonly forwarding?: ForwardingTable;
   /** Called for every lost message or frame. It runs on the data path, so it must be fast. */
   readonly onDrop?: (drop: Drop) => void;
+  /** Called for every lost message that has an id in the trace. */
+  readonly onTracedDrop?: (id: number) => void;
   /** Called after the faults of a link were changed. */
   readonly onFaults?: () => void;
 }

@@ -94,6 +94,7 @@ export class Router {
     link.countDropped(1);
     this.tap.note(link.from, link.to, message, reason);
     this.#reportLoss(link, reason, message.kind);
+    this.#traceLoss([message.id]);
   }
 
   /** Queues a message on its link. `held` passes it to `#deliver` when it is due and the link is not clogged. A full queue drops it. */
@@ -103,6 +104,7 @@ export class Router {
     link.countDropped(1);
     this.tap.noteRelease(link.from, link.to, message, 'overflow');
     this.#reportLoss(link, 'overflow', message.kind);
+    this.#traceLoss([message.id]);
   }
 
   /** Delivers messages as one new frame. @returns false if they are lost */
@@ -131,6 +133,7 @@ export class Router {
     link.countDropped(count);
     const reason = mailbox === undefined ? 'node-down' : 'mailbox-full';
     this.#reportLoss(link, reason, null, count);
+    this.#traceLoss(frame.ids);
     return reason;
   }
 
@@ -145,6 +148,10 @@ export class Router {
   #reportLoss({ from, to }: RouterLink | Frame, reason: DropReason, kind: number | null, count = 1): void {
     this.#dropped += count;
     this.#options.onDrop?.({ from, to, reason, kind: kind === null ? null : this.language.nameOf(kind) });
+  }
+
+  #traceLoss(ids: readonly (number | undefined)[] = []): void {
+    for (const id of ids) if (id !== undefined && id > 0) this.#options.onTracedDrop?.(id);
   }
 
   constructor(options: RouterOptions) {
@@ -171,6 +178,7 @@ export class Router {
       onDropped: ({ from, to, message }) => {
         this.#dropped += 1;
         this.tap.noteRelease(from, to, message, 'drop');
+        this.#traceLoss([message.id]);
       },
       onEmptied: ({ from, to }) => this.#direct.update(from, to),
     });

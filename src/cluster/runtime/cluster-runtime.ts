@@ -149,6 +149,7 @@ export class ClusterRuntime {
       schedule: time.later,
       forwarding: new ForwardingTable(forwarding),
       onDrop: drop => drops.add(drop),
+      onTracedDrop: id => this.trace?.lost(id),
       onFaults: () => this.#onLinksChanged(),
     });
     this.trace =

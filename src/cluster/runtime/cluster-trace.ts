@@ -62,6 +62,11 @@ export class ClusterTrace {
     this.#add(CLUSTER, { ev: 'speed', speed });
   }
 
+  /** Records that the router has dropped a message. */
+  lost(id: number): void {
+    this.#add(CLUSTER, { ev: 'lost', id });
+  }
+
   /** Records messages to nodes on other hosts as delivered, because this process cannot see their arrival. */
   left(to: number, ids: readonly number[]): void {
     for (const id of ids) if (id > 0) this.#file.add(to, { ev: 'deliver', id });

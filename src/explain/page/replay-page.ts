@@ -77,7 +77,7 @@ const CONTROLS = [
 ].join('');
 
 const PLAYER = `<main id="player" tabindex="-1"><noscript><p>This page plays in a browser that runs its script.</p></noscript>
-<section class="words" aria-label="Now"><p id="caption"></p><p id="result"></p><p id="now"></p></section>
+<section class="words" aria-label="Now"><p id="caption"></p><p id="result"></p><p id="now"></p><p id="skipped" role="status"></p></section>
 <div class="stage"><section aria-label="The cluster"><p id="state"></p><div id="ring"></div><ul id="links" aria-label="Faulty links"></ul></section>
 <div class="beside"><div id="logs"></div><section id="story" aria-label="What happened"></section><p id="unlisted"></p></div><ul id="calls" aria-label="Calls of clients"></ul></div>
 <section class="time" aria-label="Player"><div class="controls">${CONTROLS}</div><div id="lanes"></div></section></main>`;
@@ -98,7 +98,7 @@ const GUIDE = [
   ],
   [
     'Dots',
-    'Messages. A square belongs to a pre-vote, and is no vote. A red cross marks a lost message. Heartbeats are not shown.',
+    'Messages. A square belongs to a pre-vote, and is no vote. A red cross marks a lost message. Heartbeats appear only while the cluster is slowed down.',
   ],
   ['Lines', 'Links. Red links are cut, yellow links have faults, and dotted links lose some messages.'],
   ['Boxes', 'The islands of a partition. No message passes between them.'],

@@ -89,6 +89,7 @@ export function describeEvent(event: TracedEvent): Described | null {
     case 'log':
     case 'message':
     case 'deliver':
+    case 'lost':
     case 'pause':
     case 'resume':
     case 'links':

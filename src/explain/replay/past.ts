@@ -158,6 +158,7 @@ export class Past {
         break;
       case 'message':
       case 'deliver':
+      case 'lost':
       case 'links':
       case 'command':
       case 'call':

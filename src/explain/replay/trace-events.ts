@@ -33,6 +33,7 @@ export const TRACE_KINDS = [
   'log',
   'message',
   'deliver',
+  'lost',
   'pause',
   'resume',
   'links',
@@ -162,7 +163,7 @@ function textOf(...values: readonly unknown[]): string {
 type Raw = Readonly<Record<string, unknown>>;
 
 function messageOf({ ev, id, to, kind, fields, src, dest, body }: Raw): TracedMessage | null {
-  if (ev !== 'message' && ev !== 'deliver') return null;
+  if (ev !== 'message' && ev !== 'deliver' && ev !== 'lost') return null;
   const ends = { src: textOf(src), dest: textOf(dest) };
   const ours = { kind: textOf(kind), fields: (fields ?? {}) as MessageFields };
   return {

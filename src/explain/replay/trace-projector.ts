@@ -26,13 +26,19 @@ const MAX_NODES = 255;
 const isSilentChange = ({ kind, report }: TracedEvent): boolean =>
   LOG_KINDS.has(kind) || report?.kind === 'counted';
 
+interface Sent {
+  readonly atMs: number;
+  readonly from: number;
+  readonly to: number;
+  readonly flight: number;
+  /** A copy of a lost message may still arrive. */
+  isLost: boolean;
+}
+
 export class TraceProjector {
   readonly #recorder = new PlaybackRecorder();
   /** The drawn messages that have not arrived, by their id. */
-  readonly #sent = new Map<
-    number,
-    { readonly atMs: number; readonly from: number; readonly to: number; readonly flight: number }
-  >();
+  readonly #sent = new Map<number, Sent>();
   #caption = '';
   #isInTour = false;
   #isInLesson = false;
@@ -64,7 +70,8 @@ export class TraceProjector {
 
   /** Adds an event. The events must arrive in the order of time. */
   show(event: TracedEvent): void {
-    if (event.node >= MAX_NODES || (event.node < 0 && event.cluster === null)) return;
+    if (event.node >= MAX_NODES || (event.node < 0 && event.cluster === null && event.message === null))
+      return;
     this.#startMs ??= event.atMs;
     const atMs = Math.max(this.#atMs, event.atMs - this.#startMs);
     if (event.cluster?.kind === 'verdict') {
@@ -97,6 +104,9 @@ export class TraceProjector {
     const endsFacts = last !== undefined && event.kind === 'append' && last.kind !== 'follows';
     if (this.#sinceMs !== null && (isLate || isNews || endsFacts)) this.#record([]);
     this.#atMs = atMs;
+    // The router does not see a message that ends with its receiver.
+    if (event.kind === 'crash')
+      for (const [sent] of this.#underWay()) if (sent.to === event.node) this.#lose(sent, atMs);
     this.#past.apply(event);
     this.lacksRoles ||= event.kind === 'term' && !this.#past.reports(event.node) && !this.#past.isProgram;
     this.#facts = joined === null ? [...this.#facts, ...facts] : [...this.#facts.slice(0, -1), joined];
@@ -104,19 +114,29 @@ export class TraceProjector {
     else if (facts.length > 0 || isSilentChange(event)) this.#sinceMs ??= atMs;
   }
 
-  /** A message that has not arrived is lost, unless its link or its receiver may still hold it. */
   end(): PlaybackRecorder {
     this.#record([]);
     this.#recorder.end(this.#atMs);
-    const { nodes, links } = this.#past.status(this.#atMs);
-    for (const { atMs, from, to, flight } of this.#sent.values()) {
-      const faults = links[from * nodes.length + to]?.faults;
-      const isHeld = faults?.clogged === true || nodes[to]?.state === 'paused';
-      const dueMs = atMs + TOGETHER_MS + (faults === undefined ? 0 : longestDelayMs(faults));
-      if (isHeld || dueMs > this.#atMs)
-        this.#recorder.landFlight(flight, Math.max(dueMs, this.#atMs + TOGETHER_MS) - atMs);
-    }
+    for (const [{ atMs, flight }, dueMs] of this.#underWay())
+      this.#recorder.landFlight(flight, Math.max(dueMs, this.#atMs + TOGETHER_MS) - atMs);
     return this.#recorder;
+  }
+
+  /** Returns the messages that their link or their receiver may still hold, with the latest time at which the link delivers them. */
+  *#underWay(): Iterable<readonly [Sent, dueMs: number]> {
+    const { nodes, links } = this.#past.status(this.#atMs);
+    for (const sent of this.#sent.values()) {
+      if (sent.isLost) continue;
+      const faults = links[sent.from * nodes.length + sent.to]?.faults;
+      const isHeld = faults?.clogged === true || nodes[sent.to]?.state === 'paused';
+      const dueMs = sent.atMs + TOGETHER_MS + (faults === undefined ? 0 : longestDelayMs(faults));
+      if (isHeld || dueMs > this.#atMs) yield [sent, dueMs];
+    }
+  }
+
+  #lose(sent: Sent, atMs: number): void {
+    sent.isLost = true;
+    this.#recorder.loseFlight(sent.flight, atMs - sent.atMs);
   }
 
   #notesOf(event: TracedEvent): readonly Note[] {
@@ -169,8 +189,9 @@ export class TraceProjector {
     const sent = this.#sent.get(id);
     if (kind === 'message') {
       const flight = this.#recorder.addFlight(atMs, node, to, flightMessage(message));
-      if (flight !== null) this.#sent.set(id, { atMs, from: node, to, flight });
-    } else if (sent !== undefined) {
+      if (flight !== null) this.#sent.set(id, { atMs, from: node, to, flight, isLost: false });
+    } else if (sent !== undefined && kind === 'lost') this.#lose(sent, atMs);
+    else if (sent !== undefined) {
       this.#sent.delete(id);
       this.#recorder.landFlight(sent.flight, atMs - sent.atMs);
     }

@@ -41,6 +41,8 @@ const MAX_IN_SECOND = 200;
 const MAX_TEXT = 300;
 const MAX_CAPTION = 600;
 const MAX_CALL_LINES = 3;
+/** The sign of a duration marks a loss, so an immediate loss needs a duration too. */
+const AT_ONCE_MS = 1e-9;
 
 /** Stores equal items only once and refers to them by position, starting at 1. */
 class Pool<Item> {
@@ -125,13 +127,13 @@ export class PlaybackRecorder {
     if (atMs > (this.#moments.at(-1)?.atMs ?? atMs)) this.#moments.push({ atMs, changes: [], notes: [] });
   }
 
-  /** Adds a message, which counts as lost until it lands. Returns its number; null: there are too many messages to draw it. */
+  /** Adds a message, which counts as lost at once, until its end is known. Returns its number; null: there are too many messages to draw it. */
   addFlight(atMs: number, from: number, to: number, [name, points, entries]: FlightMessage): number | null {
     const second = Math.floor(atMs / 1_000);
     const count = this.#flightsIn.get(second) ?? 0;
     this.#flightsIn.set(second, count + 1);
     if (count >= MAX_IN_SECOND) return null;
-    return this.#flights.push([atMs, -1, from, to, shown(name), points.map(shown), entries]) - 1;
+    return this.#flights.push([atMs, -AT_ONCE_MS, from, to, shown(name), points.map(shown), entries]) - 1;
   }
 
   landFlight(number: number, tookMs: number): void {
@@ -139,6 +141,10 @@ export class PlaybackRecorder {
     if (flight === undefined) return;
     const [atMs, , ...rest] = flight;
     this.#flights[number] = [atMs, tookMs, ...rest];
+  }
+
+  loseFlight(number: number, afterMs: number): void {
+    this.landFlight(number, -Math.max(AT_ONCE_MS, afterMs));
   }
 
   /** Returns the recording. `leftOut` explains in sentences what was left out, and `timeOf` converts a time to the clock of the page. */

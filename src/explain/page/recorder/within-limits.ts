@@ -157,8 +157,28 @@ function withMoments(flights: readonly SentMessage[], moments: readonly DraftMom
         at++
       )
         if (moments[at]?.changes.some((cell, place) => place % 2 === 0 && ownerOf(cell) === from)) first = at;
-      return [tenths(atMs), tenths(tookMs), from, ...rest, first];
+      const end = endOf(atMs + Math.abs(tookMs), tookMs < 0, first, moments);
+      return [
+        tenths(atMs),
+        tookMs < 0 ? Math.min(-0.1, tenths(tookMs)) : tenths(tookMs),
+        from,
+        ...rest,
+        first,
+        end,
+      ];
     });
+}
+
+/** The sum of a message's time and its duration differs by less than this from the time of its end. */
+const INEXACT_MS = 1e-6;
+
+/** Returns the first moment that is not before `endMs`. Of several at that time, a loss gets the last, so that it follows its cause. */
+function endOf(endMs: number, isLoss: boolean, first: number, moments: readonly DraftMoment[]): number {
+  const timeOf = (at: number): number => moments[at]?.atMs ?? Number.POSITIVE_INFINITY;
+  let end = first;
+  while (timeOf(end) < endMs - INEXACT_MS) end++;
+  if (isLoss) while (timeOf(end + 1) < endMs + INEXACT_MS) end++;
+  return end;
 }
 
 function encoded(moments: readonly DraftMoment[]): readonly Delta[] {

@@ -35,7 +35,7 @@ export interface Shortened {
 export function withoutQuiet(moments: readonly DraftMoment[], flights: readonly SentMessage[]): Shortened {
   const times = [
     ...moments.filter(isEventful).map(({ atMs }) => atMs),
-    ...flights.flatMap(([atMs, tookMs]) => [atMs, atMs + Math.max(0, tookMs)]),
+    ...flights.flatMap(([atMs, tookMs]) => [atMs, atMs + Math.abs(tookMs)]),
     moments.at(-1)?.atMs ?? 0,
   ].sort((one, other) => one - other);
   const cuts = times.flatMap((toMs, at): readonly Cut[] => {
@@ -63,7 +63,10 @@ export function withoutQuiet(moments: readonly DraftMoment[], flights: readonly 
     });
     passed = [];
   }
-  const moved = flights.map(([atMs, ...rest]): SentMessage => [timeOf(atMs), ...rest]);
+  const moved = flights.map(([atMs, tookMs, ...rest]): SentMessage => {
+    const cutMs = removedBefore(atMs + Math.abs(tookMs)) - removedBefore(atMs);
+    return [timeOf(atMs), tookMs - Math.sign(tookMs) * cutMs, ...rest];
+  });
   return { moments: kept, flights: moved, cutMs: removedBefore(Number.POSITIVE_INFINITY), timeOf };
 }
 

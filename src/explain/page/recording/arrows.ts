@@ -1,11 +1,11 @@
 /**
- * Computes the message arrows of a moment. If the recording contains no messages, they are derived from the states: a node that votes was asked for its
+ * Computes the message arrows of a moment. If the recording contains no messages, they are inferred from the states: a node that votes was asked for its
  * vote, and a node with new entries received them from the leader.
  *
  * @module
  */
 import { termIn } from '../../view/log-columns.ts';
-import { type Moments, ROUNDED_MS } from './moments.ts';
+import type { Moments } from './moments.ts';
 import type { Flight } from './page-recording.ts';
 import type { NodeView, View } from './view.ts';
 
@@ -18,14 +18,17 @@ export interface Arrow {
   readonly kind: 'vote' | 'pre-vote' | 'yes' | 'entries' | 'other';
   /** Determines the colour. */
   readonly term: number;
+  /** Whether the message is lost by now. Until then, it is under way like any other. */
   readonly isLost: boolean;
+  /** Set if no message was recorded. */
+  readonly isInferred?: true;
   /** Position of the message at the previous moment and now, as a share (0–1) of the distance. */
   readonly start: number;
   readonly end: number;
 }
 
 const ASKS = 'vote for me';
-const WHOLE_WAY = { start: 0, end: 1, isLost: false };
+const WHOLE_WAY = { start: 0, end: 1, isLost: false, isInferred: true } as const;
 
 export function arrowsOf(
   moments: Moments,
@@ -63,35 +66,29 @@ function entries(earlier: NodeView, node: NodeView, now: View): readonly Arrow[]
 
 /** Share of the distance after which a lost message disappears, so that it is visible at first. */
 const LOST_AT = 0.55;
-const LOST_MS = 1;
+/** A message that is still under way stays this far from its receiver. */
+const UNDER_WAY = 0.9;
 
-/** Returns the messages that were in transit since the previous moment. Of several equal messages, it returns the last one that is not lost. */
+/** Returns each message that was under way since the previous moment. */
 function flown(flights: readonly Flight[], at: number, before: View, now: View): readonly Arrow[] {
-  const arrows = new Map<string, Arrow>();
-  for (const [atMs, tookMs, from, to, name, points, entryCount, moment] of flights) {
-    if (atMs > now.atMs + ROUNDED_MS) break;
-    const isLost = tookMs < 0;
-    const wayMs = isLost ? LOST_MS : Math.max(tookMs, 0.1);
-    if (moment > at || (moment < at && atMs + wayMs <= before.atMs)) continue;
-    const share = (ms: number): number => Math.max(0, Math.min(isLost ? LOST_AT : 1, (ms - atMs) / wayMs));
-    const text = points.length === 0 ? name : `${name}: ${points.join(', ')}`;
+  return flights.flatMap(([atMs, tookMs, from, to, name, points, entryCount, moment, endMoment]) => {
+    if (at < moment || at > endMoment) return [];
+    const wholeWay = tookMs < 0 ? LOST_AT : 1;
+    const share = (ms: number): number =>
+      wholeWay * Math.max(0, Math.min(UNDER_WAY, (ms - atMs) / (Math.abs(tookMs) || 1)));
     const { term = 0 } = now.nodes.find(({ node }) => node === from) ?? {};
-    const kind = kindOf(name, entryCount);
-    const way = { start: share(before.atMs), end: share(now.atMs) };
-    const key = `${from} ${to} ${name}`;
-    if (isLost && arrows.get(key)?.isLost === false) continue;
-    arrows.set(key, {
+    return {
       from,
       to,
-      text,
+      text: points.length === 0 ? name : `${name}: ${points.join(', ')}`,
       label: labelOf(name, points),
-      kind,
+      kind: kindOf(name, entryCount),
       term,
-      isLost,
-      ...way,
-    });
-  }
-  return [...arrows.values()];
+      isLost: tookMs < 0 && at === endMoment,
+      start: at === moment ? 0 : share(before.atMs),
+      end: at === endMoment ? wholeWay : share(now.atMs),
+    };
+  });
 }
 
 /** Returns the label: the answer for `RequestVoteReply: yes`, or the entry for `AppendEntries: entry 3, commit 2`. */

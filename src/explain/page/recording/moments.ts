@@ -23,9 +23,21 @@ const QUIET_MS = 1_000;
 /** A loop is recognised within this many moments. */
 const LOOP_MOMENTS = 16;
 const SHOWN_REPETITIONS = 3;
+/** The reply at the end of the line of a call. */
+const REPLY = / {2}✓ .*/;
 
 /** Times are rounded to tenths of a millisecond, so this much tolerance is needed. */
 export const ROUNDED_MS = 0.05;
+
+/** What lies between two steps. */
+export interface Skipped {
+  /** Starts and replies of calls that repeat an earlier call. */
+  readonly repetitions: number;
+  /** Lines of the script that change nothing, such as `wait until` and `let`. */
+  readonly idleLines: number;
+  /** Moments in which only logs grow or commit. */
+  readonly growths: number;
+}
 
 export class Moments {
   readonly recording: Recording;
@@ -99,6 +111,17 @@ export class Moments {
     return found ?? (direction === 1 ? this.last : 0);
   }
 
+  /** Counts the moments that a step from `one` to `other` passes over, in either direction. */
+  skippedBetween(one: number, other: number): Skipped {
+    const skipped = { repetitions: 0, idleLines: 0, growths: 0 };
+    for (let at = Math.min(one, other) + 1; at < Math.max(one, other); at++) {
+      const notes = this.notesAt(at);
+      for (const [kind] of notes) skipped[kind === IDLE_KIND ? 'idleLines' : 'repetitions']++;
+      if (notes.length === 0 && this.#hasGrown(at)) skipped.growths++;
+    }
+    return skipped;
+  }
+
   at(at: number): View {
     if (at < this.#position) {
       const kept = Math.floor(at / KEEP_EVERY);
@@ -147,11 +170,13 @@ export class Moments {
     if (this.#position % KEEP_EVERY === 0) this.#kept[this.#position / KEEP_EVERY] ??= new Map(this.#table);
   }
 
-  /** Whether the moment only repeats a call, apart from its numbers. The first calls of a loop and its last one stay steps. */
+  /** Whether the moment only repeats a call, apart from the numbers in its reply. The first calls of a loop and its last one stay steps. */
   #isInLoop(at: number): boolean {
     const formOf = (moment: number): string =>
       this.notesAt(moment)
-        .map(([kind, , text]) => (kind === 'kv' ? text.replace(/\d+/g, '') : ''))
+        .map(([kind, , text]) =>
+          kind === 'kv' ? text.replace(REPLY, reply => reply.replace(/\d+/g, '')) : '',
+        )
         .join();
     if (!this.notesAt(at).every(([kind]) => kind === 'kv') || formOf(at) === '') return false;
     const alike = (direction: number): number =>
@@ -161,15 +186,18 @@ export class Moments {
     return alike(-1) >= SHOWN_REPETITIONS && alike(1) > 0;
   }
 
-  #isStep(at: number): boolean {
-    const notes = this.notesAt(at);
+  #hasGrown(at: number): boolean {
     const [, changes = []] = this.recording.moments[at] ?? [];
-    if (at === 0 || notes.some(([kind]) => kind !== IDLE_KIND)) return !this.#isInLoop(at);
-    // Without an event, only a log that grows or commits has a sentence.
-    const hasGrown = changes.some(
+    return changes.some(
       (cell, place) => place % 2 === 0 && isRelative(cell) && (changes[place + 1] ?? 0) > 0,
     );
-    if (notes.length > 0 || !hasGrown) return false;
+  }
+
+  #isStep(at: number): boolean {
+    const notes = this.notesAt(at);
+    if (at === 0 || notes.some(([kind]) => kind !== IDLE_KIND)) return !this.#isInLoop(at);
+    // Without an event, only a log that grows or commits has a sentence.
+    if (notes.length > 0 || !this.#hasGrown(at)) return false;
     const around = (this.times[at] ?? 0) - QUIET_MS / 2;
     return (
       (this.times[at + QUIET_MOMENTS] ?? Number.POSITIVE_INFINITY) > around + QUIET_MS &&

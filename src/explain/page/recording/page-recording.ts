@@ -93,11 +93,11 @@ export type Delta = readonly [
 /** A message: its kind, the parts of its summary with the most important one first, and the number of log entries in it. */
 export type FlightMessage = readonly [name: string, points: readonly string[], entries: number];
 
-/** Time of sending, duration in milliseconds (-1: lost), sender, receiver, and the message. */
+/** Time of sending, milliseconds until the arrival (negative: until the loss), sender, receiver, and the message. */
 export type SentMessage = readonly [atMs: number, tookMs: number, from: number, to: number, ...FlightMessage];
 
-/** A message, and the first moment that shows it. Several moments may have the time of the message. */
-export type Flight = readonly [...SentMessage, moment: number];
+/** A message, the first moment that shows it, and the moment that shows its arrival or loss. Several moments may have one time. */
+export type Flight = readonly [...SentMessage, moment: number, endMoment: number];
 
 export interface LinkFault {
   /** `cut`: no message passes. `faulty`: all messages are affected by faults such as loss or delay. `filtered`: some kinds of message are dropped. */

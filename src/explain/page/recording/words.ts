@@ -4,8 +4,9 @@
  * @module
  */
 
+import { count } from '../../../base/text/count.ts';
 import { termIn } from '../../view/log-columns.ts';
-import type { Moments } from './moments.ts';
+import type { Moments, Skipped } from './moments.ts';
 import type { Note } from './page-recording.ts';
 import { namesOf, partsOf } from './split.ts';
 import type { NodeView, View } from './view.ts';
@@ -45,6 +46,16 @@ export function activityAt(moments: Moments, at: number): string {
   const notes = moments.notesAt(step).filter(note => !isText(note));
   if (notes.length > 0 || step === 0) return notes.map(noteText).join(' · ').replaceAll('. · ', '. ');
   return logText(moments.at(step - 1), moments.at(at));
+}
+
+/** Returns an empty text if nothing was skipped. */
+export function skippedText({ repetitions, idleLines, growths }: Skipped): string {
+  const parts = [
+    repetitions > 0 && `${count(repetitions, 'event')} of repeated calls`,
+    idleLines > 0 && `${count(idleLines, 'line')} without effect`,
+    growths > 0 && `${count(growths, 'moment')} in which only logs grow`,
+  ].filter(Boolean);
+  return parts.length === 0 ? '' : `Skipped: ${parts.join(', ')}.`;
 }
 
 const names = (nodes: readonly NodeView[]): string => {

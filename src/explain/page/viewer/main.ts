@@ -17,6 +17,7 @@ import {
   linkLines,
   noteText,
   resultAt,
+  skippedText,
 } from '../recording/words.ts';
 import { byId, foreignText, html, orderedWords } from './elements.ts';
 import { clock, EventList } from './event-list.ts';
@@ -113,8 +114,10 @@ function show(at: number, isPlaying: boolean): void {
   const arrows = arrowsOf(moments, at);
   const now = moments.at(at);
   const isOneOn = shownAt !== -1 && at > shownAt;
+  if (at !== shownAt) byId('skipped').textContent = '';
   shownAt = at;
   showWords(at, now, isPlaying);
+  if (arrows.some(({ isInferred }) => isInferred)) byId('links').append(html('li', {}, 'arrows (inferred)'));
   const { clientWidth, clientHeight } = byId('ring');
   ring.show(now, arrows, isOneOn && !stillness.matches, clientWidth / Math.max(1, clientHeight));
   logs.show(withDeletions(at, now));
@@ -159,17 +162,23 @@ const callElement = ([state, call, reply]: CallLine): HTMLElement =>
     html('b', { class: state }, orderedWords(reply)),
   );
 
+function step(direction: 1 | -1): void {
+  const from = player.at;
+  player.goTo(moments.stepFrom(from, direction));
+  byId('skipped').textContent = skippedText(moments.skippedBetween(from, player.at));
+}
+
 /** In a tour or a lesson, plays the events up to the next text. Elsewhere, and with Shift, goes to the next event. */
 function advance({ shiftKey }: KeyboardEvent | MouseEvent): void {
   const next = texts.find(at => at > player.at);
-  if (shiftKey || next === undefined || captionAt(moments, player.at) === '') player.step(1);
+  if (shiftKey || next === undefined || captionAt(moments, player.at) === '') step(1);
   else if (stillness.matches) player.goTo(next);
   else player.playTo(next);
 }
 
 function goBack({ shiftKey }: KeyboardEvent | MouseEvent): void {
   const previous = texts.findLast(at => at < player.at);
-  if (shiftKey || previous === undefined || captionAt(moments, player.at) === '') player.step(-1);
+  if (shiftKey || previous === undefined || captionAt(moments, player.at) === '') step(-1);
   else player.goTo(previous);
 }
 

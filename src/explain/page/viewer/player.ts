@@ -44,10 +44,6 @@ export class Player {
     this.#move(at);
   }
 
-  step(direction: 1 | -1): void {
-    this.goTo(this.#moments.stepFrom(this.#at, direction));
-  }
-
   /** Plays up to a later moment, and stops there. If it is playing already, it jumps there. */
   playTo(at: number): void {
     if (this.isPlaying || at <= this.#at + 1) {

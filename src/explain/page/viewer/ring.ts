@@ -123,7 +123,11 @@ function labelElements(view: View, arrows: readonly PlacedArrow[], layout: Layou
     const text = role === 'learner' ? role : votesText(role, voteCount, voterCount);
     if (text !== '') labels.addToNode(node, text);
   }
-  for (const { from, way, isLost, end, label } of arrows.length > MAX_LABELS ? [] : arrows)
+  // Equal messages on one link share their label.
+  const named = new Map(
+    arrows.map(arrow => [`${arrow.from} ${arrow.to} ${arrow.label} ${arrow.isLost}`, arrow]),
+  );
+  for (const { from, way, isLost, end, label } of named.size > MAX_LABELS ? [] : named.values())
     labels.addToMessage(from, isLost ? [way[0], between(way, end)] : way, label);
   return labels.elements;
 }
