@@ -201,7 +201,7 @@ Of several failed rounds, the replay shows the one that came furthest, and count
 
 ### The repair of a log
 
-A node that returns after a fault gets the leader's log. Meanwhile its label shows how many entries it lacks (\`340 behind\`, \`−340\`), or how much of a snapshot has arrived (\`45%\`). The Events panel names the result:
+A node that returns after a fault gets the leader's log. Meanwhile its label shows how far it is from the last common entry (\`12 wrong, 340 behind\`, \`−340\`; \`+\` means at least), or how much of a snapshot has arrived (\`45%\`). The Events panel names the result:
 
 \`\`\`
 n0  deletes entries 4–5 of term 2 (set x lost)
@@ -209,7 +209,7 @@ n2  has caught up by 340 entries
 n2  has installed a snapshot of 3.6 MB at index 912
 \`\`\`
 
-The brackets name the writes that you have typed. A lost message that the leader sends again makes no event.
+The brackets name the writes that you have typed. A late or lost message makes no event.
 
 If your key or your typed fault causes a repair that ends within 30 seconds, the screen replays it: the leader offers entries, the follower rejects them, the leader goes back, the follower deletes its tail, and the entries arrive. A stage appears only if it has happened. For example, the first offer of a new leader often fits. The Log panel points at the compared entry, and marks deleted entries with \`✕\`.
 
@@ -301,7 +301,7 @@ While a lesson waits, disks and clients keep real time. So a script does not sto
 
 The screen has one time cursor, and shows nothing from after it. The cluster keeps running. \`[\` moves the cursor back, and \`f\` holds it at this moment. So does a wrong reply that the checker finds. A [slow replay](#while-time-runs) and a trace use the same cursor.
 
-The header then says \`PAST\`, how far back the cursor is, and whether it plays. [The same keys](#in-the-past) work in each case: \`P\` pauses and plays, and \`[\`, \`]\` or the arrows step. Escape returns to the present. A command or a fault returns first, and then acts.
+The header then says \`PAST\`, how far back the cursor is, and whether it plays. [The same keys](#in-the-past) work in each case: \`P\` pauses and plays, and \`[\`, \`]\` or the arrows step. Escape returns to the present. A key that would cause a fault does nothing. A typed command or a key that heals returns first, and then acts.
 
 The past reaches ten minutes back. It has the stages of each replay, and the first twelve keys. The Clients and Session panels, and the keys in the view with tables, have no past, and stay empty there.
 

@@ -91,6 +91,7 @@ function plainElections(patches: Patches): void {
         const isOutdated = message.term < term;
         if (isOutdated && message.type === 'RequestVote') refuseVote(stateOf(this), message);
         else if (isOutdated && (message.type === 'AppendEntries' || message.type === 'Heartbeat')) {
+          stateOf(this).listener.decided({ kind: 'leader-outdated', leader: message.from, term });
           const refusal = {
             from: id,
             to: message.from,

@@ -144,7 +144,7 @@ test('the same keys step and play wherever the cursor is, and the past has the s
     }
   }));
 
-test('a fault returns to the present, and acts on it', () =>
+test('a key that heals returns to the present, and a key that causes a fault only says how to return', () =>
   withScreen(3, async (screen, cluster) => {
     screen.press('K');
     await screen.shows(/heard no leader/);
@@ -152,10 +152,17 @@ test('a fault returns to the present, and acts on it', () =>
     assert.not.match(screen.text(), 'PAST');
     await screen.shows(/3\/3 up/);
     screen.press('{');
-    screen.press('x');
-    await screen.untilAnswered();
-    assert.is((await cluster.status()).nodes[screen.state.node]?.state, 'down');
-    assert.is(screen.state.cursor, null);
+    for (const key of ['x', 'p', 'i', 'K']) {
+      screen.press(key);
+      await sleep(500);
+      assert.match(screen.text(), new RegExp(`PAST[\\s\\S]*${key} does nothing in the past. Press esc`));
+    }
+    assert.equal(
+      (await cluster.status()).nodes.map(({ state }) => state),
+      ['up', 'up', 'up'],
+    );
+    screen.press('escape');
+    assert.not.match(screen.text(), /PAST|does nothing/);
   }));
 
 test('a replay does not move a cursor that the user has placed', () =>
@@ -249,6 +256,7 @@ test('a second K kills the leader of now, and replaces the replay', () =>
     screen.press('K');
     await screen.shows(/heard no leader/);
     const { leader: second } = await cluster.status();
+    screen.press('escape');
     screen.press('K');
     assert.not.match(screen.text(), REPLAY);
     const { frames } = await watched(screen);

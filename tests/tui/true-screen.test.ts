@@ -46,7 +46,7 @@ test('the uncommitted entries of a partitioned leader stay in view, next to thos
   const stranded = { lastIndex: 1016, commit: 1010, term: 6, tailTerms: new Array<number>(16).fill(6) };
   const ahead = { tailTerms: new Array<number>(32).fill(7), olderTerms: [1001, 6, 1011, 7] };
   const user = new User({ nodes: 3, raft: { 0: stranded, 1: ahead, 2: ahead } }).press('down', '4');
-  assert.match(user.screen(), /n0 +● (│6│){8} +6 not the leader's/);
+  assert.match(user.screen(), /n0 +● (│6│){8} +6 wrong, \d+ behind/);
   assert.match(user.screen(), /n2 +★ (│6│){2}(│7│){7} … (│7│)+ +leader/);
   assert.is(user.click('│6││6││6│', 7).state.entry, 1011, 'a click finds its entry before the fold');
 });

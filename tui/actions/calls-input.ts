@@ -6,6 +6,7 @@
 import { COMMANDS, isCommandName } from '../../src/cluster/chaos/language/command-table.ts';
 import { UNNAMED } from '../../src/cluster/chaos/language/execution/session-clients.ts';
 import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.ts';
+import { callAsOf, shownTimeMs } from '../state/as-of.ts';
 import type { EventLine } from '../state/event-lines.ts';
 import { actionOf, isKeyCommand } from '../state/jobs.ts';
 import { inCommandLanguage } from '../state/prompt/redis-lines.ts';
@@ -50,9 +51,13 @@ function isTyped(call: RecentCall, { atMs, reply, fate }: EventLine, name: strin
 }
 
 /** Renews the open list. Once the selection has left the first row, the rows stay in place, so that the user can reach a call under load. */
-export function takeCalls(state: State, { calls, problem }: Extract<SessionEvent, { kind: 'calls' }>): State {
+export function takeCalls(
+  state: State,
+  { calls: all, problem }: Extract<SessionEvent, { kind: 'calls' }>,
+): State {
   const { mode } = state;
   if (mode.kind !== 'calls') return state;
+  const calls = state.cursor === null ? all : all.flatMap(call => callAsOf(call, shownTimeMs(state)) ?? []);
   const own = ownCalls(state);
   const typed = own.map(line => ({ line, name: clientOf(line) }));
   const others = calls.filter(call => !typed.some(({ line, name }) => isTyped(call, line, name)));
@@ -78,7 +83,8 @@ export function callsKey(state: State, key: KeyPress): Transition {
   const call = calls[mode.at - own.length];
   if (key.name === 'enter' && typed !== undefined)
     return openExplanation(state, { kind: 'event', id: typed.id });
-  if (key.name === 'enter' && call !== undefined)
+  // The details of a call tell its end.
+  if (key.name === 'enter' && call !== undefined && (state.cursor === null || !call.isOpen))
     return openExplanation(state, { kind: 'call', id: call.id });
   return only(
     ['escape', 'q', 'L', 'ctrl-c'].includes(key.name) ? { ...state, mode: { kind: 'panels' } } : state,

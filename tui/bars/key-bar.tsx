@@ -96,7 +96,7 @@ const hasFirstHints = (state: State): boolean =>
   isOverview(state) &&
   state.focus === 'nodes' &&
   state.mode.kind === 'panels' &&
-  !isLookingBack(state) &&
+  state.cursor === null &&
   !isGuided(state) &&
   !state.facts.isReadOnly &&
   !(state.status !== null && standsStill(state.status));

@@ -11,7 +11,7 @@ import { RULES } from '../../src/cluster/common/reasons/reason-text.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import type { Explanation } from '../../src/explain/texts/explanation.ts';
 import { votesByLog } from '../../src/explain/texts/voting.ts';
-import { conflicts, termAt } from '../../src/explain/view/log-terms.ts';
+import { distanceOf, termAt } from '../../src/explain/view/log-terms.ts';
 import type { EntryAt } from '../../src/explain/view/selected.ts';
 import type { EntryKnowledge } from '../state/entry-content.ts';
 import { type Standing, standingOf } from './entry-standing.ts';
@@ -94,9 +94,9 @@ function contentLines(knowledge: EntryKnowledge, standing: Standing): readonly s
 }
 
 /** Describes the part of the log, from this entry to the end, that contradicts the leader's log. */
-function foreignPart({ node, leader, index }: Standing): readonly [string, string] {
+function foreignPart({ node, leader, index }: Standing, status: ClusterStatus): readonly [string, string] {
   const last = node.raft?.lastIndex ?? index;
-  const length = leader === undefined ? 0 : conflicts(node, leader);
+  const length = leader === undefined ? 0 : (distanceOf(node, status)?.wrong ?? 0);
   const first = length === 0 ? index : last - length + 1;
   return length <= 1
     ? [
@@ -117,9 +117,13 @@ function leadersEntry({ leader, index }: Standing): string {
     : ` The leader n${leader.node} has an entry of term ${term} at this index.`;
 }
 
-function replacedText(standing: Standing): string {
+/** Only a cluster with a rule turned off gets into this state. */
+const brokenText = (standing: Standing): string =>
+  `It contradicts the leader's log.${leadersEntry(standing)} But n${standing.node.node} has committed an entry that the leader lacks, and no leader can replace a committed entry.`;
+
+function replacedText(standing: Standing, status: ClusterStatus): string {
   const { node, leader } = standing;
-  const [never, them] = foreignPart(standing);
+  const [never, them] = foreignPart(standing, status);
   const who = leader === undefined ? 'The next leader' : `n${leader.node}`;
   return `It contradicts the committed log: another entry is committed at this index.${leadersEntry(standing)} ${never}. ${who} replaces ${them} when it reaches n${node.node}.`;
 }
@@ -127,7 +131,7 @@ function replacedText(standing: Standing): string {
 /** Explains an entry that contradicts the leader's log while nothing is committed at this index. */
 function foreignText(standing: Standing, status: ClusterStatus): string {
   const { node, leader, quorum, voters } = standing;
-  const [never, them] = foreignPart(standing);
+  const [never, them] = foreignPart(standing, status);
   const mayWin =
     node.raft !== null && voters.includes(node.node) && votesByLog(status, node.raft) >= quorum
       ? ` But n${node.node} could still be elected: a majority has no log that is more up to date. Then its entries stay, and those of the leader are replaced.`
@@ -194,12 +198,13 @@ function committedLines({ node, index, holders }: Standing, status: ClusterStatu
 }
 
 function standingLines(standing: Standing, status: ClusterStatus): readonly string[] {
-  const { fate, isForeign, voters, quorum, holders } = standing;
+  const { fate, isForeign, voters, quorum, holders, node } = standing;
+  if (isForeign && distanceOf(node, status)?.isRepairable === false) return [brokenText(standing)];
   switch (fate) {
     case 'committed':
       return committedLines(standing, status);
     case 'replaced':
-      return [replacedText(standing)];
+      return [replacedText(standing, status)];
     case 'unknown':
       return [
         'It is unknown whether this entry was committed: the other nodes report only the ends of their logs.',

@@ -315,6 +315,27 @@ export const CHANGING_ACTIONS: readonly ActionName[] = [
   'clients-heal',
 ];
 
+const FAULT_ACTIONS: ReadonlySet<ActionName> = new Set([
+  'kill',
+  'kill-leader',
+  'pause',
+  'isolate',
+  'transfer',
+  'undo',
+  'loss-more',
+  'loss-type',
+  'loss-cut',
+  'client-break',
+  'client-lose-reply',
+  'client-lose-command',
+  'client-silence',
+  'client-delay',
+] as const);
+
+/** A key causes no fault while the screen shows the past, because the user does not see what the fault would hit. */
+export const isWithheld = ({ action }: KeyBinding, { cursor }: KeyContext): boolean =>
+  cursor?.isLive === true && FAULT_ACTIONS.has(action);
+
 /** Returns the key that confirms the current question. Ordinary typing must not confirm a change of an attached cluster. */
 export const yesKey = ({ mode, facts }: KeyContext): 'y' | 'ctrl-y' =>
   facts?.isAttached === true && mode.kind === 'confirm' && mode.effect !== 'quit' ? 'ctrl-y' : 'y';
@@ -377,6 +398,7 @@ export function footerBindings(context: KeyContext): readonly KeyBinding[] {
     KEYS.filter(
       binding =>
         binding.footer !== undefined &&
+        !isWithheld(binding, context) &&
         binding.scopes.includes(scope) &&
         bindingOf(binding.keys[0] ?? '', context) === binding,
     ),

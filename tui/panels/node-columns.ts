@@ -10,6 +10,7 @@ import type { ClusterStatus, NodeStatus, RaftStatus } from '../../src/contract/s
 import { votesOf } from '../../src/explain/texts/voting.ts';
 import type { VisiblePart } from '../../src/explain/view/activity-views.ts';
 import { nodeFaults } from '../../src/explain/view/faults.ts';
+import { distanceOf } from '../../src/explain/view/log-terms.ts';
 import { isForeign, userKeys } from '../../src/explain/view/status-facts.ts';
 import { snapshotShare, timerLeft } from '../pictures/node-look.ts';
 import { bar } from '../pictures/sparkline.ts';
@@ -66,9 +67,12 @@ function lag({ node, raft, status, glyphs }: Source): Cell {
   const leader = status.leader === null ? undefined : status.nodes[status.leader];
   if (raft === null || leader?.raft == null || leader.node === node.node) return { text: '-', style: 'dim' };
   if (node.lag?.snapshot !== undefined) return { text: snapshotShare(node.lag.snapshot), style: 'warning' };
-  const behind = leader.raft.lastIndex - raft.lastIndex;
-  if (behind <= 0) return { text: '0', style: 'dim' };
-  return { text: glyphs.minus + compact(behind), style: behind > 100 ? 'warning' : 'plain' };
+  const { behind = 0, wrong = 0 } = distanceOf(node, status) ?? {};
+  if (behind === 0) return { text: '0', style: 'dim' };
+  return {
+    text: glyphs.minus + compact(behind),
+    style: wrong > 0 ? 'bad' : behind > 100 ? 'warning' : 'plain',
+  };
 }
 
 const TIMER_WIDTH = 7;

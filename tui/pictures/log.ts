@@ -7,7 +7,13 @@
 import { compact } from '../../src/base/display/format.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import { type LogColumn, logColumns } from '../../src/explain/view/log-columns.ts';
-import { conflicts, contradicts, outlineOf, termAt } from '../../src/explain/view/log-terms.ts';
+import {
+  contradicts,
+  distanceOf,
+  distanceText,
+  outlineOf,
+  termAt,
+} from '../../src/explain/view/log-terms.ts';
 import type { RepairMark } from '../../src/explain/view/repair-stages.ts';
 import type { EntryAt } from '../../src/explain/view/selected.ts';
 import type { EntryPosition } from '../../src/store/raft/types/decision.ts';
@@ -29,12 +35,6 @@ const TICK = 10;
 const leaderOf = ({ leader, nodes }: ClusterStatus): NodeStatus | undefined =>
   leader === null ? undefined : nodes[leader];
 
-/** Returns by how many entries a node's log is shorter than the leader's; 0 if either log is unknown. */
-export function entriesBehind({ raft }: NodeStatus, status: ClusterStatus): number {
-  const leaders = leaderOf(status)?.raft ?? null;
-  return raft === null || leaders === null ? 0 : leaders.lastIndex - raft.lastIndex;
-}
-
 /** Says in a few words how a log differs from the leader's. */
 export function logRemark(node: NodeStatus, status: ClusterStatus): Span {
   const { raft } = node;
@@ -45,10 +45,10 @@ export function logRemark(node: NodeStatus, status: ClusterStatus): Span {
   if (node === leader) {
     return span(uncommitted > 0 ? `leader, ${compact(uncommitted)} open` : 'leader', 'leader');
   }
-  const conflicting = leader === undefined ? 0 : conflicts(node, leader);
-  if (conflicting > 0) return span(`${compact(conflicting)} not the leader's`, 'bad');
-  const behind = entriesBehind(node, status);
-  if (behind > 0) return span([stopped, `${compact(behind)} behind`].filter(Boolean).join(', '), 'warning');
+  const distance = leader === undefined ? null : distanceOf(node, status);
+  if (distance !== null && distance.wrong > 0) return span(distanceText(distance), 'bad');
+  if (distance !== null && distance.behind > 0)
+    return span([stopped, distanceText(distance)].filter(Boolean).join(', '), 'warning');
   if (stopped !== '') return span(stopped, 'dim');
   return span(uncommitted > 0 ? `${compact(uncommitted)} uncommitted` : '', 'dim');
 }
@@ -189,7 +189,8 @@ export class LogPicture {
     const { raft } = node;
     const isSelected = cursor?.node === node.node && cursor.index === index;
     if (repair?.nodes.includes(node.node) && index >= repair.from && index <= repair.to) {
-      if (term !== null) return inverse(String(term % 10), 'focus');
+      const isGone = repair.kind === 'deleted' && termAt(node, repair.from) === repair.deletedTerm;
+      if (term !== null && !isGone) return inverse(String(term % 10), 'focus');
       if (repair.kind === 'deleted') return inverse(theme.glyphs.cut, 'bad');
       if (index > (raft?.lastIndex ?? 0)) return inverse(theme.glyphs.unknown, 'focus');
     }

@@ -10,6 +10,7 @@ import { fit } from '../../src/base/display/text.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import type { VisiblePart } from '../../src/explain/view/activity-views.ts';
 import { nodeFaults } from '../../src/explain/view/faults.ts';
+import { distanceOf, distanceText } from '../../src/explain/view/log-terms.ts';
 import type { Size } from '../layout/frame-size.ts';
 import { isRecorded } from '../state/cursor.ts';
 import { followedCopies, steppedRecord } from '../state/following.ts';
@@ -18,7 +19,6 @@ import { type Replicas, type ReplicatedKey, ringReplicas, standingOf } from '../
 import { activityOf } from '../state/samples.ts';
 import type { State } from '../state/state.ts';
 import { valuesBeforeWrite } from '../state/write-replay.ts';
-import { entriesBehind } from './log.ts';
 import { lookOf, nodeLook, snapshotShare, timerLeft } from './node-look.ts';
 import { valueText } from './replica-table.ts';
 import { fitRow, type Row, rowWidth, type Span, span, type View } from './rows.ts';
@@ -91,19 +91,24 @@ function timerSpan({ state, theme }: View, node: NodeStatus, width: number): Spa
 }
 
 /** Says why a node is special. Returns null if it is not, and so has room for its timer. */
-function conditionSpan(view: View, node: NodeStatus, status: ClusterStatus): Span | null {
+function conditionSpan(view: View, node: NodeStatus, status: ClusterStatus, width: number): Span | null {
   const { state } = view;
   if (state.phase.kind === 'silent') return span('');
   const [fault] = nodeFaults(node);
   if (fault !== undefined) return span(fault, 'bad');
   const followed = steppedRecord(state)?.subject.kind;
   if (followed === 'write' || followed === 'read') return span('');
-  const [text] = lagTexts(view, node, status);
+  const [text] = lagTexts(view, node, status, width);
   return text === undefined ? null : span(text, 'warning');
 }
 
 /** Says how far a node is behind: in words, and in a few cells. Empty if it is not behind. */
-function lagTexts({ theme }: View, node: NodeStatus, status: ClusterStatus): readonly string[] {
+function lagTexts(
+  { theme }: View,
+  node: NodeStatus,
+  status: ClusterStatus,
+  width: number,
+): readonly string[] {
   const snapshot = node.lag?.snapshot;
   if (snapshot !== undefined) {
     const share = snapshotShare(snapshot);
@@ -112,10 +117,14 @@ function lagTexts({ theme }: View, node: NodeStatus, status: ClusterStatus): rea
   const lag = status.commit - (node.raft?.applied ?? status.commit);
   const isAway = node.state !== 'up' || node.lag !== undefined;
   if (lag < (isAway ? 1 : MIN_SHOWN_LAG + status.writesPerSecond / 2)) return [];
-  // The Log panel counts in the same way. Without a leader, a node lacks at least the committed entries beyond its log.
-  const missing = Math.max(entriesBehind(node, status), status.commit - (node.raft?.lastIndex ?? 0));
-  const distance = compact(missing > 0 ? missing : lag);
-  return [`${distance} ${missing > 0 ? 'behind' : 'to apply'}`, theme.glyphs.minus + distance];
+  const distance = distanceOf(node, status);
+  if (distance === null || distance.behind === 0)
+    return [`${compact(lag)} to apply`, theme.glyphs.minus + compact(lag)];
+  const words = distanceText(distance);
+  return [
+    words.length <= width ? words : distanceText({ ...distance, wrong: 0 }),
+    theme.glyphs.minus + compact(distance.behind),
+  ];
 }
 
 /** Returns the longest text for a term that fits; null: none fits. */
@@ -146,7 +155,7 @@ export function labelRows(
   const mark = progress?.mark ?? span('');
   const hasTerm = haveTermsApart(status) || steppedRecord(state)?.subject.kind === 'election';
   const termIn = (room: number) => (hasTerm && node.raft !== null ? termSpan(node.raft.term, room) : null);
-  const special = progress?.words ?? conditionSpan(view, node, status);
+  const special = progress?.words ?? conditionSpan(view, node, status, width);
   const isTimerTelling = (timerLeft(node) ?? 1) <= HEALTHY_TIMER || (status.speed ?? 1) !== 1;
   const timerIn = (cells: number): Span | null =>
     special === null && isTimerTelling && cells >= MIN_TIMER_CELLS ? timerSpan(view, node, cells) : null;
@@ -160,7 +169,8 @@ export function labelRows(
     .slice(0, height - 1);
   const room = width - name.length - mark.text.length - 1;
   // The distance to the leader matters most, and stands beside the name if it has no row.
-  const [lagWords, shortLag] = special?.text === '' || progress !== null ? [] : lagTexts(view, node, status);
+  const [lagWords, shortLag] =
+    special?.text === '' || progress !== null ? [] : lagTexts(view, node, status, width);
   const needsLag =
     shortLag !== undefined && shortLag.length <= room && !details.some(({ text }) => text === lagWords);
   const hasRole = isTall || (value !== null && !isPlain && look.word.length < room);

@@ -34,9 +34,10 @@ import {
 import { ignoreKey } from '../actions/questions.ts';
 import { sendWaitingStep } from '../actions/time-actions.ts';
 import { beginText, endWord, typeKey } from '../actions/typed-word.ts';
-import { bindingOf } from '../keys/keys.ts';
+import { bindingOf, isWithheld } from '../keys/keys.ts';
 import { windowRoom } from '../layout/screen-layout.ts';
 import { parseTest } from '../prompt/test-command.ts';
+import { withChangesAt } from '../state/as-of.ts';
 import {
   addClusterEvents,
   addCommand,
@@ -59,7 +60,7 @@ import {
 import { placeOfSelected } from '../state/lists/clients.ts';
 import { withSelectedKey } from '../state/lists/key-list.ts';
 import { isOverview } from '../state/overview.ts';
-import { actNow, inPresent, showMoment, showPresent } from '../state/past.ts';
+import { actNow, inPresent, showMoment, showPresent, withWayBack } from '../state/past.ts';
 import { isRestarted, nextPicture } from '../state/picture.ts';
 import type { CommandLanguage } from '../state/prompt/command-language.ts';
 import { setLine } from '../state/prompt/line-editor.ts';
@@ -156,9 +157,9 @@ function ownKey(state: State, key: KeyPress, around: Surroundings): Transition |
 
 function boundKey(state: State, key: KeyPress, around: Surroundings): Transition {
   const binding = bindingOf(key.name, state);
-  return binding === null
-    ? only(ignoreKey(state, key.name))
-    : actNow(state, at => ACTIONS[binding.action](at, key.name, around));
+  if (binding === null) return only(ignoreKey(state, key.name));
+  if (isWithheld(binding, state)) return only(withWayBack(state, key.name));
+  return actNow(state, at => ACTIONS[binding.action](at, key.name, around));
 }
 
 /** Keys that move within the tour and in time. */
@@ -277,7 +278,9 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   const replied = answerCommand(state.events, id, outcome, answer, { lines, elapsedMs, index });
   // A line that was cancelled keeps the fate that it has got while it waited.
   const keepsFate = result.kind === 'invalid' || (result.kind === 'failed' && result.isUnanswered);
-  const events = keepsFate ? replied : withFate(replied, id, result.fate);
+  const sentAtMs = state.events.lines.find(one => one.id === id)?.atMs ?? state.nowMs;
+  const changed = keepsFate ? replied : withFate(replied, id, result.fate);
+  const events = withChangesAt(state.events, changed, sentAtMs + Math.floor(elapsedMs));
   // The events have the same reply, and a lesson needs the row for them.
   const isStagecraft = isDone && state.lesson?.isGuided === true && state.lesson.state === 'acting';
   const answered: State = {
@@ -301,7 +304,7 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
     lines,
     scroll: 0,
     fromPrompt: kind === 'prompt',
-    asOfMs: (events.lines.find(one => one.id === id)?.atMs ?? state.nowMs) + Math.round(elapsedMs),
+    asOfMs: sentAtMs + Math.round(elapsedMs),
   } as const;
   if (parseTest(line) === null || lines.length === 1) return { ...answered, mode };
   // The first line of a test is its short reply. The result ends with the verdict, so the window shows its end.
@@ -323,7 +326,8 @@ function takeLateReply(
   const added = answerCommand(addCommand(state.events, line, nowMs), nextId, outcome, text);
   // If the call has failed or has no reply, the line with its `start` shows that outcome too.
   const started = isDone ? added : answerCommand(added, id, outcome, text);
-  const events = withFate(withFate(started, id, reply.fate), nextId, reply.fate);
+  const changed = withFate(withFate(started, id, reply.fate), nextId, reply.fate);
+  const events = withChangesAt(state.events, changed, nowMs);
   const startLine = events.lines.find(one => one.id === id);
   const ran = startLine === undefined ? {} : { ranLine: startLine.text };
   return { ...state, events, toast: { kind: TOAST_KINDS[outcome], line, text, lineId: nextId, ...ran } };
@@ -343,8 +347,9 @@ function takeReply(state: State, answer: Extract<SessionEvent, { kind: 'answer' 
 
 /** The selection stays on its line if the user has scrolled back. */
 function takeFates(state: State, { polled, nowMs }: Extract<SessionEvent, { kind: 'fates' }>): State {
-  const events = withFates(state.events, polled, nowMs);
-  if (events === state.events) return state;
+  const changed = withFates(state.events, polled, nowMs);
+  if (changed === state.events) return state;
+  const events = withChangesAt(state.events, changed, nowMs);
   const added = selectLines(events.lines, state.query).filter(({ id }) => id >= state.events.nextId).length;
   return { ...state, events, eventScroll: state.eventScroll === 0 ? 0 : state.eventScroll + added };
 }

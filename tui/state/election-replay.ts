@@ -4,11 +4,13 @@
  * @module
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import type { RecordedElection } from '../../src/cluster/common/actions/recorded-election.ts';
+import { type Fact, isRepair } from '../../src/cluster/common/reasons/fact.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import { type ElectionStage, electionStages } from '../../src/explain/view/election-stages.ts';
-import { termAt } from '../../src/explain/view/log-terms.ts';
 import { statusAtStage } from '../../src/explain/view/stage-status.ts';
+import { lineAsOf } from './as-of.ts';
 import type { StageAt } from './cursor.ts';
 import type { EventLine, EventLines } from './event-lines.ts';
 import type { ClusterView } from './picture.ts';
@@ -49,9 +51,17 @@ export function electionAtCursor({ cursor, nowMs }: State): ElectionMoment | nul
 }
 
 /** Whether a line reports a step of an election or a repair that its node has not made yet; null: the line is about something else. */
-function isAhead({ node, detail, campaign }: EventLine, status: ClusterStatus): boolean | null {
-  const own = status.nodes[node ?? -1];
-  const { raft = null, inferred } = own ?? {};
+function isAhead(
+  { node, detail, campaign }: EventLine,
+  status: ClusterStatus,
+  stage: StageAt,
+): boolean | null {
+  const { raft = null, inferred } = status.nodes[node ?? -1] ?? {};
+  const isToldLater = (isIt: (fact: Fact) => boolean): boolean | null => {
+    const isOwn = (fact: Fact): boolean => isRepair(fact) && fact.nodes.includes(node ?? -1) && isIt(fact);
+    const at = electionStages(stage.record).findIndex(({ facts }) => facts.some(isOwn));
+    return at < 0 ? null : at > stage.at;
+  };
   const { role, term = 0 } = raft ?? inferred ?? {};
   switch (detail?.code) {
     case 'campaign':
@@ -66,22 +76,21 @@ function isAhead({ node, detail, campaign }: EventLine, status: ClusterStatus): 
     case 'step-down':
       return term < detail.term || (term === detail.term && role === 'leader');
     case 'entries-deleted':
-      return own !== undefined && termAt(own, detail.first.index) === detail.first.term;
+      return isToldLater(fact => fact.kind === 'deleted' && isDeepStrictEqual(fact.first, detail.first));
     case 'caught-up':
-      return (raft?.lastIndex ?? 0) < detail.index;
+      return isToldLater(fact => fact.kind === 'caught-up' && fact.index === detail.index);
     default:
       return null;
   }
 }
 
-/** Takes from later events what had happened at a stage. The terms decide for the lines of elections, and the time for all others. */
-function eventsAt(events: EventLines, status: ClusterStatus): EventLines {
-  const end = events.lines.findIndex(line => isAhead(line, status) === true);
-  const lines = events.lines.flatMap((line, at): readonly EventLine[] => {
-    if (isAhead(line, status) ?? (line.atMs > status.atMs || (end >= 0 && at > end))) return [];
-    const { reply, fate: _fate, ...sent } = line;
-    const isWaiting = reply !== undefined && line.atMs + Math.floor(reply.elapsedMs) > status.atMs;
-    return [isWaiting ? { ...sent, outcome: null, answer: '' } : line];
+/** Takes from later events what had happened at a stage. The stages of one round or turn have the same time, so their order decides for their lines. */
+function eventsAt(events: EventLines, status: ClusterStatus, stage: StageAt): EventLines {
+  const end = events.lines.findIndex(line => isAhead(line, status, stage) === true);
+  const lines = events.lines.flatMap((line, at) => {
+    const isLater = isAhead(line, status, stage);
+    if (isLater !== null) return isLater ? [] : line;
+    return end >= 0 && at > end ? [] : (lineAsOf(line, status.atMs) ?? []);
   });
   return { ...events, lines };
 }
@@ -93,11 +102,11 @@ export function viewAtStage(
 ): Pick<ClusterView, 'picture' | 'events'> {
   const stage = electionStages(record)[at];
   if (stage === undefined || picture.status === null) return { picture, events };
-  const status = statusAtStage(picture.status, record, stage);
+  const status = statusAtStage(picture.status, stage);
   const samples = picture.samples.filter(({ atMs }) => atMs + picture.stoppedMs <= status.atMs);
   const leaderSinceMs = status.leader === picture.status.leader ? picture.leaderSinceMs : status.atMs;
   return {
     picture: { ...picture, status, samples, leaderSinceMs, waitingSinceMs: null },
-    events: eventsAt(events, status),
+    events: eventsAt(events, status, { record, at }),
   };
 }

@@ -142,6 +142,8 @@ export interface EventLine {
   readonly isWrite?: true;
   /** For a write of this terminal: what the nodes know about it. */
   readonly fate?: WriteFate;
+  /** What the line has said before its newest reply or fate arrived. */
+  readonly earlier?: { readonly line: EventLine; readonly untilMs: number };
   /** For the line of a fate: the time at which the write was sent. */
   readonly sentAtMs?: number;
   /** For a lost message: the number of later losses for the same reason, on any link. */
@@ -215,7 +217,11 @@ export function deletedWritesText(
   const isDeleted = ({ index, term }: EntryPosition): boolean =>
     index >= first.index && index <= last.index && term >= first.term && term <= last.term;
   const writes = lines.filter(
-    ({ kind, fate }) => kind === 'you' && fate?.copies.some(({ entry }) => isDeleted(entry)),
+    ({ kind, fate }) =>
+      kind === 'you' &&
+      // A snapshot also replaces entries whose writes it has.
+      !(fate?.outcome.kind === 'committed' && isDeleted(fate.outcome.entry)) &&
+      fate?.copies.some(({ entry }) => isDeleted(entry)),
   );
   const named = writes.slice(0, MAX_NAMED_WRITES).map(({ text }) => text.replace(/^(?:via \S+|n\d+>) /, ''));
   return writes.length === 0 ? '' : ` (${named.join(', ')}${writes.length > named.length ? ', …' : ''})`;

@@ -7,6 +7,7 @@
 
 import { isLookingBack, isSlowReplay } from './cursor.ts';
 import { viewAtStage } from './election-replay.ts';
+import { isGuided } from './guided.ts';
 import { pictureOf } from './picture.ts';
 import type { SessionEvent } from './session-event.ts';
 import type { Present, State } from './state.ts';
@@ -49,7 +50,20 @@ export function showMoment(state: State, moved: Moved): State {
 }
 
 export function showPresent(state: State): State {
-  return state.present === null ? state : { ...state, ...state.present, present: null, cursor: null };
+  if (state.present === null) return state;
+  const toast = state.toast?.isOfPast === true ? null : state.toast;
+  return { ...state, ...state.present, toast, present: null, cursor: null };
+}
+
+export function withWayBack(state: State, key: string): State {
+  const back =
+    isGuided(state) && !isLookingBack(state)
+      ? 'Wait for the end of the replay'
+      : 'Press esc to return to the present';
+  return {
+    ...state,
+    toast: { kind: 'note', isOfPast: true, line: '', text: `${key} does nothing in the past. ${back}.` },
+  };
 }
 
 /** Applies a change to the present, also while the past is shown. */
@@ -60,6 +74,7 @@ export function inPresent(state: State, change: (present: State) => Transition):
   const shown = {
     ...next,
     ...presentOf(state),
+    toast: next.toast ?? (state.toast?.isOfPast === true ? state.toast : null),
     focus,
     zoomed,
     cursor,

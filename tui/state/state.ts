@@ -183,6 +183,8 @@ export interface Toast {
   readonly ranLine?: string;
   /** Id of the line of the events that has this reply. */
   readonly lineId?: number;
+  /** Set if the text ends with the return to the present. */
+  readonly isOfPast?: true;
 }
 
 /** The letters that the user has typed in quick succession outside the command line. */

@@ -11,6 +11,7 @@ import type { ClusterStatus } from '../../contract/status/status.ts';
 import type { HostList } from '../../store/kv/host-list.ts';
 import type { BatchIdentity } from '../../store/node/apply/executed-batches.ts';
 import type { ControlRequest, ControlResult } from '../../store/node/control.ts';
+import type { LogStatus } from '../../store/node/status/log-status.ts';
 import type { Observation, ObservationQuery } from '../../store/node/status/observation.ts';
 import type { RaftReport } from '../../store/node/trace/reporter.ts';
 import type { RaftId } from '../../store/raft/types/ids.ts';
@@ -97,7 +98,7 @@ export type NodeSignal =
   | { readonly kind: 'report'; readonly report: NodeReport }
   | { readonly kind: 'event'; readonly detail: EventDetail }
   /** `atMs` is the time on the clock that all threads share. */
-  | { readonly kind: 'raft'; readonly report: RaftReport; readonly atMs: number }
+  | { readonly kind: 'raft'; readonly report: RaftReport; readonly log: LogStatus; readonly atMs: number }
   /** Commands and replies of clients, while they are being recorded. */
   | { readonly kind: 'calls'; readonly reports: readonly CallReport[] }
   /** The node has opened its files. It has not sent or received a message yet. */

@@ -49,9 +49,9 @@ export function driverEnvironment(resources: NodeResources, callbacks: Callbacks
     diskProblem: () => (disk.lacksFiles ? healthOf('data-missing').cause : null),
     trace: trace === null && rig?.trace == null ? null : traceEvent,
     ...(rig !== undefined && { verifiesEntry: rig.verifiesEntry }),
-    report: report => {
+    report: (report, log) => {
       trace?.add(spec.node, { ev: 'report', ...report });
-      place.emit({ kind: 'raft', report, atMs: place.time.sharedMs() });
+      place.emit({ kind: 'raft', report, log, atMs: place.time.sharedMs() });
     },
     event: detail => {
       trace?.flush();

@@ -111,7 +111,10 @@ function loopHooks(
     quietTicks: () => node().driver.quietTicks,
     turnDueMs: nowMs => Math.min(node().driver.turnDueMs, reportDueMs(node(), nowMs)),
     heardAgoMs: () => heardAgoMs(node()),
-    onPaused: () => place.emit({ kind: 'paused' }),
+    onPaused: () => {
+      node().driver.paused();
+      place.emit({ kind: 'paused' });
+    },
     starvation: {
       ticksUntilElection: () => node().driver.ticksUntilElection,
       onLostTime: () => node().driver.missedHeartbeat(),

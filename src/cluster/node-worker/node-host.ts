@@ -152,6 +152,7 @@ export class NodeHost {
 
   /** Pauses the node until `goOn`. Clients can still connect but receive no replies. Other nodes in this thread continue. */
   hold(): void {
+    this.#node.driver.paused();
     this.#node.loop.hold();
     this.#node.clients.gateway?.hold(true);
   }

@@ -534,7 +534,7 @@ export class ClusterRuntime {
         this.board.event(node, signal.detail);
         return;
       case 'raft':
-        this.narrator?.report(node, signal.report, signal.atMs);
+        this.narrator?.report(node, signal.report, signal.atMs, signal.log);
         return;
       case 'file':
         applySharedChange(this.roster.get(node).files, signal.change);

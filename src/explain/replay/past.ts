@@ -352,7 +352,7 @@ function applyReport(node: PastNode, at: number, report: RaftReport): void {
   if (report.kind === 'granted' && !report.isPreVote) node.vote = report;
   if (report.kind === 'became' && (report.role === 'candidate' || report.role === 'leader'))
     node.vote = { term: report.term, candidate: at };
-  if (report.kind === 'deleted') node.last = report.first.index - 1;
+  if (report.kind === 'deleted' && report.isBySnapshot !== true) node.last = report.first.index - 1;
   if (report.kind === 'snapshot-accepted') Object.assign(node, { last: report.index, commit: report.index });
 }
 

@@ -24,21 +24,15 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
 
 export const isAnswered = ({ kind }: SeenMessage): boolean => kind in ANSWERS;
 
-/**
- * Whether a reply only tells a leader of an older term that there is a newer term. Such a reply has a newer term than
- * the request, and index 0. A real acknowledgement never has index 0 once there is a log.
- */
-export function deposes(reply: SeenMessage, request: SeenMessage | undefined): boolean {
-  const isAgreement = reply.kind === 'AppendEntriesReply' && reply.fields.reject !== true;
-  if (!isAgreement || numberOf(reply, 'index') > 0) return false;
-  return request === undefined || numberOf(reply, 'term') > numberOf(request, 'term');
-}
-
 function answers(reply: SeenMessage, request: SeenMessage): boolean {
   const isLater = reply.sequence > request.sequence && reply.atMs >= request.settledAtMs;
   const isBack = reply.from === request.to && reply.to === request.from;
   if (!isLater || !isBack || request.fate !== 'delivered') return false;
-  if (deposes(reply, request)) return request.kind === 'AppendEntries' || request.kind === 'Heartbeat';
+  // A node answers both kinds of message from a leader of an older term in the same way.
+  if (reply.kind === 'AppendEntriesReply' && reply.fields.term !== request.fields.term) {
+    const isOlder = numberOf(request, 'term') < numberOf(reply, 'term') && numberOf(reply, 'index') === 0;
+    return isOlder && (request.kind === 'AppendEntries' || request.kind === 'Heartbeat');
+  }
   const answer = ANSWERS[request.kind];
   if (answer?.kind !== reply.kind) return false;
   if (answer.echo !== undefined) return reply.fields[answer.echo] === request.fields[answer.echo];

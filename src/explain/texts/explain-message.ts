@@ -5,17 +5,17 @@
  */
 
 import { clockTime, grouped, milliseconds, probability } from '../../base/display/format.ts';
-import { isSilentRefusal, refusalText } from '../../cluster/common/reasons/reason-text.ts';
+import { mismatchText, refusalText } from '../../cluster/common/reasons/reason-text.ts';
 import { longestDelayMs } from '../../contract/link-faults.ts';
-import type { ClusterStatus, LinkStatus, RaftStatus } from '../../contract/status/status.ts';
-import type { EntryPosition, RefusalReason } from '../../store/raft/types/decision.ts';
+import type { ClusterStatus, LinkStatus } from '../../contract/status/status.ts';
 import type { LinkMessages } from '../view/link-messages.ts';
 import { isLost, numberOf, type SeenMessage } from '../view/messages.ts';
 import { isForeign } from '../view/status-facts.ts';
-import { deposes, isAnswered, replyTo, requestOf } from './exchange.ts';
+import { isAnswered, replyTo, requestOf } from './exchange.ts';
 import { programAnswers, programMessage } from './explain-program.ts';
 import type { Explanation } from './explanation.ts';
-import { checksQuorum, isMoreUpToDate, type LogEnd, votingOf } from './voting.ts';
+import { decisionsAbout } from './message-decisions.ts';
+import { checksQuorum, votingOf } from './voting.ts';
 
 /** Whether only the kind and the term of the message are known. For example, messages between etcd members have a format of their own. */
 const isUnread = ({ fields }: SeenMessage): boolean => Object.keys(fields).length === 0;
@@ -36,15 +36,23 @@ function appendPurpose(message: SeenMessage): string {
   return `${leader} sends ${entries === 1 ? 'entry' : 'entries'} ${range} of its log. ${check} The message also ${commit}.`;
 }
 
-function appendReply(message: SeenMessage, request: SeenMessage | undefined): string {
+function appendReply(message: SeenMessage, all: readonly SeenMessage[], status: ClusterStatus): string {
   const { from, to, fields } = message;
   const index = numberOf(message, 'index');
-  if (deposes(message, request)) {
-    return `n${from} rejects the message, because it is in the newer term ${numberOf(message, 'term')}. n${to} learns of that term and steps down.`;
-  }
-  if (fields.reject === true) {
-    return `n${from} rejects the entries, because its log does not have entry ${index} of the same term. Both logs can agree up to entry ${numberOf(message, 'hintIndex')} at most. n${to} continues from there.`;
-  }
+  const { reason, effect } = decisionsAbout(message, all, status);
+  const then =
+    effect === undefined
+      ? ''
+      : effect.kind === 'stepped-back'
+        ? ` n${to} goes back, and continues with entry ${effect.nextIndex}.`
+        : ` n${to} learns of term ${numberOf(message, 'term')} and steps down.`;
+  if (reason?.kind === 'leader-outdated')
+    return `n${from} rejects the message, because it is in the newer term ${reason.term}.${then}`;
+  if (reason?.kind === 'append-rejected')
+    return `n${from} rejects the entries, because ${mismatchText(reason.previous, reason.ownTerm)}.${then}`;
+  if (index === 0)
+    return `n${from} replies in term ${numberOf(message, 'term')}, and confirms no entry.${then}`;
+  if (fields.reject === true) return `n${from} rejects what follows entry ${index}.${then}`;
   return `n${from} confirms to the leader n${to} that its log agrees up to entry ${index} and is on disk. When a majority has an entry of the leader's term, this entry and all earlier ones are committed.`;
 }
 
@@ -60,84 +68,14 @@ function votePurpose(message: SeenMessage, status: ClusterStatus): string {
     : `n${from} asks n${to} for its vote in term ${term}: ${end}. Each node votes for one candidate per term. ${rule}${forced}`;
 }
 
-/**
- * Returns the end of the log before the election of `term`, without the entries that were added later. Returns null if
- * the report does not reach back this far.
- */
-function logBefore(term: number, { lastIndex, tailTerms }: RaftStatus): LogEnd | null {
-  const at = tailTerms.findLastIndex(entry => entry < term);
-  const lastTerm = tailTerms[at];
-  return lastTerm === undefined ? null : { lastIndex: lastIndex - tailTerms.length + 1 + at, lastTerm };
-}
-
-/** Returns the reason that the voter's core has reported for this request. The core reports only its newest refusal of each candidate. */
-function reportedReason(
-  request: SeenMessage,
-  all: readonly SeenMessage[],
-  status: ClusterStatus,
-): RefusalReason<number> | undefined {
-  const isRepeated = all.some(
-    ({ kind, from, sequence }) =>
-      kind === request.kind && from === request.from && sequence > request.sequence,
-  );
-  if (isRepeated) return undefined;
-  const refusal = status.nodes[request.to]?.raft?.refusals?.find(
-    ({ candidate }) => candidate === request.from,
-  );
-  const isSame =
-    refusal?.term === numberOf(request, 'term') && refusal.isPreVote === (request.kind === 'PreVote');
-  return isSame ? refusal.reason : undefined;
-}
-
-/** Derives the reasons for a refusal that is no longer reported, as in a recording, from the request and from the voter's state. */
-function derivedReasons(
-  reply: SeenMessage,
-  request: SeenMessage,
-  status: ClusterStatus,
-): readonly RefusalReason<number>[] {
-  const asked = numberOf(request, 'term');
-  const own = numberOf(reply, 'term');
-  if (own > asked) return [{ why: 'newer-term', term: own }];
-  const raft = status.nodes[reply.from]?.raft;
-  if (raft == null) return [];
-  const theirs = { lastTerm: numberOf(request, 'lastLogTerm'), lastIndex: numberOf(request, 'lastLogIndex') };
-  const log = logBefore(asked, raft);
-  const reasons: RefusalReason<number>[] = [];
-  const isSameTerm = own === asked && raft.term === own;
-  if (isSameTerm && raft.vote !== null && raft.vote !== reply.to)
-    reasons.push({ why: 'has-voted', votedFor: raft.vote });
-  if (log !== null && isMoreUpToDate(log, theirs))
-    reasons.push({ why: 'log-behind', own: lastEntryOf(log), candidate: lastEntryOf(theirs) });
-  if (reasons.length === 0 && isSameTerm && raft.leader !== null)
-    reasons.push({ why: 'has-leader', leader: raft.leader });
-  return reasons;
-}
-
-const lastEntryOf = ({ lastIndex, lastTerm }: LogEnd): EntryPosition => ({
-  index: lastIndex,
-  term: lastTerm,
-});
-
-function refusalReasons(
-  reply: SeenMessage,
-  request: SeenMessage,
-  all: readonly SeenMessage[],
-  status: ClusterStatus,
-): readonly string[] {
-  const reported = reportedReason(request, all, status);
-  const reasons =
-    reported === undefined || isSilentRefusal(reported) ? derivedReasons(reply, request, status) : [reported];
-  return reasons.map(reason => refusalText(reason, [reply.from], reply.to));
-}
-
 function voteReply(message: SeenMessage, all: readonly SeenMessage[], status: ClusterStatus): string {
   const request = requestOf(message, all);
   const { from, to, kind, fields } = message;
   const isAsked = kind === 'PreVoteReply';
   if (fields.reject === true) {
     const term = request === undefined ? '' : ` in term ${numberOf(request, 'term')}`;
-    const reasons = request === undefined ? [] : refusalReasons(message, request, all, status);
-    const why = reasons.length === 0 ? '' : `: ${reasons.join(', and ')}`;
+    const { reason } = decisionsAbout(message, all, status);
+    const why = reason?.kind === 'vote-refused' ? `: ${refusalText(reason.reason, [from], to)}` : '';
     return `n${from} ${isAsked ? 'would not vote' : 'does not vote'} for n${to}${term}${why}.`;
   }
   const term = numberOf(message, 'term');
@@ -154,7 +92,7 @@ function purpose(message: SeenMessage, all: readonly SeenMessage[], status: Clus
     case 'AppendEntries':
       return appendPurpose(message);
     case 'AppendEntriesReply':
-      return appendReply(message, requestOf(message, all));
+      return appendReply(message, all, status);
     case 'RequestVote':
     case 'PreVote':
       return votePurpose(message, status);
@@ -255,21 +193,14 @@ function fate(message: SeenMessage, status: ClusterStatus): string {
 
 /** Explains why there is no reply, as far as the reason is known. */
 function silence(message: SeenMessage, all: readonly SeenMessage[], status: ClusterStatus): string {
-  const { to, kind, fields } = message;
+  const { to, fields } = message;
   const receiver = status.nodes[to];
   if (receiver?.state !== 'up') return `There is no reply: n${to} is ${receiver?.state ?? 'gone'}.`;
   if (fields.quiet === true) return 'It needs no reply, because enough other nodes have replied recently.';
-  const leader = receiver.raft?.leader ?? null;
-  const asksForVote = kind === 'PreVote' || kind === 'RequestVote';
-  if (!asksForVote) return 'There is no reply yet.';
-  const derived =
-    leader === null || fields.forced === true || !checksQuorum(status)
-      ? undefined
-      : ({ why: 'hears-leader', leader } as const);
-  const reason = reportedReason(message, all, status) ?? derived;
-  return reason === undefined || !isSilentRefusal(reason)
-    ? 'There is no reply yet.'
-    : `There is no reply: n${to} ignores candidates, because ${refusalText(reason, [to], message.from)}.`;
+  const { reason } = decisionsAbout(message, all, status);
+  return reason?.kind === 'vote-refused'
+    ? `There is no reply: n${to} ignores candidates, because ${refusalText(reason.reason, [to], message.from)}.`
+    : 'There is no reply yet.';
 }
 
 function answer(message: SeenMessage, all: readonly SeenMessage[], status: ClusterStatus): string {

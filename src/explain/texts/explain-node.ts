@@ -7,7 +7,7 @@
 import { count, duration, grouped, nodeNames } from '../../base/display/format.ts';
 import { needsRebuild } from '../../cluster/data/node-start.ts';
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../contract/status/status.ts';
-import { conflicts } from '../view/log-terms.ts';
+import { type Distance, distanceOf } from '../view/log-terms.ts';
 import { isForeign } from '../view/status-facts.ts';
 import { lastLines, programState } from './explain-program.ts';
 import { type Explanation, paceLines } from './explanation.ts';
@@ -187,6 +187,21 @@ function progressText(node: NodeStatus, leader: NodeStatus | undefined): string 
   }
 }
 
+function comparisonText({ node }: NodeStatus, { wrong, behind, isExact, isRepairable }: Distance): string {
+  const atLeast = isExact ? '' : 'at least ';
+  if (wrong === 0)
+    return behind === 0
+      ? ''
+      : `The leader has ${atLeast}${grouped(behind)} more ${behind === 1 ? 'entry' : 'entries'}.`;
+  const [last, them] = wrong === 1 ? ['one is', 'it'] : [`${grouped(wrong)} are`, 'them'];
+  const lacks =
+    behind === 0 ? '' : `, and n${node} lacks ${atLeast}${count(behind, 'entry', 'entries')} of the leader`;
+  const future = isRepairable
+    ? `The leader will replace ${them} when it reaches n${node}.`
+    : `But n${node} has committed ${wrong === 1 ? 'it' : 'the first of them'}, and no leader can replace a committed entry.`;
+  return `The last ${last} not in the leader's log${lacks}. ${future}`;
+}
+
 function logText(raft: RaftStatus, node: NodeStatus, status: ClusterStatus): string {
   if (!reportsLog(raft))
     return `It has committed entries up to ${raft.commit}, and reports nothing else about its log.`;
@@ -196,14 +211,8 @@ function logText(raft: RaftStatus, node: NodeStatus, status: ClusterStatus): str
       : `Its log contains entries ${raft.firstIndex} to ${raft.lastIndex}; as far as it knows, entries up to ${raft.commit} are committed. It has applied entries up to ${raft.applied}.`;
   const leader = leaderOf(status);
   if (leader?.raft == null || leader.node === node.node) return own;
-  const foreign = conflicts(node, leader);
-  const missing = leader.raft.lastIndex - raft.lastIndex;
-  const comparison =
-    foreign > 0
-      ? `The last ${foreign === 1 ? 'one is' : `${grouped(foreign)} are`} not in the leader's log. The leader will replace ${foreign === 1 ? 'it' : 'them'} when it reaches n${node.node}.`
-      : missing > 0
-        ? `The leader has ${grouped(missing)} more ${missing === 1 ? 'entry' : 'entries'}.`
-        : '';
+  const distance = distanceOf(node, status);
+  const comparison = distance === null ? '' : comparisonText(node, distance);
   return [own, comparison, progressText(node, leader)].filter(text => text !== '').join(' ');
 }
 

@@ -67,10 +67,10 @@ export const reportsLog = ({ firstIndex, lastIndex, tailTerms }: RaftStatus): bo
   tailTerms.length > 0 || lastIndex < firstIndex;
 
 /** Position and term of the last entry in a log. */
-export type LogEnd = Pick<RaftStatus, 'lastIndex' | 'lastTerm'>;
+type LogEnd = Pick<RaftStatus, 'lastIndex' | 'lastTerm'>;
 
 /** Whether a log is more up to date (paper, 5.4.1): its last entry has a newer term, or it has the same term and the log is longer. */
-export const isMoreUpToDate = (one: LogEnd, other: LogEnd): boolean =>
+const isMoreUpToDate = (one: LogEnd, other: LogEnd): boolean =>
   one.lastTerm > other.lastTerm || (one.lastTerm === other.lastTerm && one.lastIndex > other.lastIndex);
 
 /** Returns the nodes that voted for a candidate. The candidate's own vote is added, because it is not among the received replies. */

@@ -18,7 +18,7 @@ import {
 import { voteCount } from '../../cluster/common/history/history.ts';
 import { type Fact, isRepair } from '../../cluster/common/reasons/fact.ts';
 import { factText } from '../../cluster/common/reasons/step-text.ts';
-import { type LogEnds, logEndsAfter, repairMessages } from './repair-stages.ts';
+import { repairMessages } from './repair-stages.ts';
 
 /** What a node has done in the round so far. */
 export type Part =
@@ -38,8 +38,6 @@ export interface ElectionStage {
   readonly nodes: ReadonlyMap<number, NodeRole>;
   /** The logs, the links and the calls at this stage. */
   readonly excerpt: StatusExcerpt | undefined;
-  /** The logs that a repair has changed so far. The excerpt may be older. */
-  readonly logEnds?: LogEnds;
   /** The votes that a candidate needs at this stage. */
   readonly quorum: number;
   /** Whether the stage changes only a number or a name in a neighbouring sentence, and so needs little time. */
@@ -60,24 +58,6 @@ const textOf = (facts: readonly Fact[], { voters, isInferred }: RecordedElection
 const byNode = (nodes: readonly NodeRole[]): Map<number, NodeRole> =>
   new Map(nodes.map(one => [one.node, one]));
 
-/** A node reports at once when it campaigns or votes, and its log does not change in between. So the later reports have the exact logs. */
-function withLogsOf(
-  atWin: StatusExcerpt | undefined,
-  before: StatusExcerpt | undefined,
-): StatusExcerpt | undefined {
-  if (atWin === undefined || before === undefined) return before;
-  const nodes = before.nodes.map(node => {
-    const later = atWin.nodes[node.node]?.raft;
-    if (node.raft === null || later == null) return node;
-    const { firstIndex, lastIndex, lastTerm, commit, applied, tailTerms, olderTerms = [] } = later;
-    return {
-      ...node,
-      raft: { ...node.raft, firstIndex, lastIndex, lastTerm, commit, applied, tailTerms, olderTerms },
-    };
-  });
-  return { ...before, nodes };
-}
-
 /** Collects the stages of one round. */
 class RoundStages {
   readonly stages: ElectionStage[] = [];
@@ -96,7 +76,7 @@ class RoundStages {
     // The members may have changed since the round.
     this.#record = voters === null ? record : { ...record, voters, quorum: Math.floor(voters / 2) + 1 };
     this.#nodes = byNode(nodes);
-    this.#excerpt = withLogsOf(round.find(({ hasWon }) => hasWon)?.atWin, before);
+    this.#excerpt = before;
     const [best] = round.toSorted((one, other) => other.vote.votes.length - one.vote.votes.length);
     const main = round.find(({ hasWon }) => hasWon) ?? best;
     this.#focus = main?.candidate ?? 0;
@@ -308,7 +288,6 @@ function momentStage(
     text: textOf([fact], record),
     travelling: isRepair(fact) ? repairMessages(fact) : [],
     arrived: [],
-    logEnds: logEndsAfter(previous?.logEnds, fact),
     parts: new Map(),
     nodes: byNode(nodes),
     excerpt: before,

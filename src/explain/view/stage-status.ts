@@ -8,38 +8,14 @@
 import {
   hasArrived,
   type NodeRole,
-  type RecordedElection,
   type StatusExcerpt,
 } from '../../cluster/common/actions/recorded-election.ts';
 import { PERFECT_LINK } from '../../contract/link-faults.ts';
 import type { ClusterStatus, LinkCounters, LinkStatus, NodeStatus } from '../../contract/status/status.ts';
 import type { RaftStatus } from '../../store/node/status/driver-status.ts';
 import type { ElectionStage } from './election-stages.ts';
-import { withLogEnds, withLogUpTo } from './repair-stages.ts';
 
 const NO_COUNTERS: LinkCounters = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, bytes: 0 };
-
-/** Removes the entries from this term on. The nodes report separately, so a log can be newer than its stage. */
-function withoutTerm(raft: RaftStatus, term: number): RaftStatus {
-  const newer = raft.tailTerms.filter(own => own >= term).length;
-  return newer === 0 ? raft : withLogUpTo(raft, raft.lastIndex - newer);
-}
-
-/** Replaces the entries up to `index` with a snapshot. */
-function withSnapshot(raft: RaftStatus, index: number): RaftStatus {
-  if (index < raft.firstIndex) return raft;
-  const { olderTerms: _olderTerms, ...rest } = raft;
-  const lastIndex = Math.max(raft.lastIndex, index);
-  return {
-    ...rest,
-    tailTerms: raft.tailTerms.slice(Math.max(0, raft.tailTerms.length - (lastIndex - index))),
-    firstIndex: index + 1,
-    lastIndex,
-    commit: Math.max(raft.commit, index),
-    applied: Math.max(raft.applied, index),
-    snapshotIndex: Math.max(raft.snapshotIndex, index),
-  };
-}
 
 /** Returns the nodes whose votes or pre-votes a candidate has counted. */
 function votesAt({ parts, travelling, arrived }: ElectionStage, node: number): readonly number[] {
@@ -64,24 +40,12 @@ function voteAt({ parts }: ElectionStage, { node, role, term }: NodeRole, raft: 
   return term === raft.term ? raft.vote : null;
 }
 
-function raftAt(
-  stage: ElectionStage,
-  standing: NodeRole,
-  reported: RaftStatus,
-  isInferred: boolean,
-): RaftStatus {
-  const { node, role, term, isLearner, compacted } = standing;
-  const isElected = stage.parts.get(node)?.kind === 'leader';
+function raftAt(stage: ElectionStage, standing: NodeRole, reported: RaftStatus): RaftStatus {
+  const { node, role, term, isLearner } = standing;
   const winner = [...stage.nodes.values()].find(other => other.role === 'leader' && other.term === term);
-  const elected = Math.min(
-    ...[...stage.nodes.values()].flatMap(other => (isInRound(stage, other) ? other.term : [])),
-  );
-  const { lacksVote: _lacksVote, ...log } = withSnapshot(
-    withoutTerm(reported, Math.min(term + 1, elected)),
-    compacted,
-  );
+  const { lacksVote: _lacksVote, ...log } = reported;
   const isSame = role === reported.role && term === reported.term;
-  const raft: RaftStatus = {
+  return {
     ...log,
     role,
     term,
@@ -96,21 +60,15 @@ function raftAt(
     ...(isLearner && { lacksVote: true }),
     ...(!isSame && { electionElapsedMs: 0, progress: [] }),
   };
-  // A new leader appends an empty entry at once.
-  return isElected && !isInferred ? withLogUpTo(raft, raft.lastIndex + 1) : raft;
 }
 
-/** Whether the node asks for votes in the round of this stage, or has just won them. */
-const isInRound = ({ parts }: ElectionStage, { node }: NodeRole): boolean =>
-  ['candidate', 'leader'].includes(parts.get(node)?.kind ?? '');
-
-function nodeAt(stage: ElectionStage, status: NodeStatus, isInferred: boolean): NodeStatus {
+function nodeAt(stage: ElectionStage, status: NodeStatus): NodeStatus {
   const standing = stage.nodes.get(status.node);
   if (standing?.isUp !== true) return status;
   const { role, term } = standing;
   return {
     ...status,
-    ...(status.raft !== null && { raft: raftAt(stage, standing, status.raft, isInferred) }),
+    ...(status.raft !== null && { raft: raftAt(stage, standing, status.raft) }),
     ...(status.inferred !== undefined && role !== 'pre-candidate' && { inferred: { role, term } }),
   };
 }
@@ -140,16 +98,9 @@ function linksAt(near: ClusterStatus, { nodes, links }: StatusExcerpt): readonly
 }
 
 /** @param near a status from about that time. It gives the figures that the record lacks, such as the throughput */
-export function statusAtStage(
-  near: ClusterStatus,
-  record: RecordedElection,
-  stage: ElectionStage,
-): ClusterStatus {
+export function statusAtStage(near: ClusterStatus, stage: ElectionStage): ClusterStatus {
   const excerpt = stage.excerpt ?? near;
-  const nodes = withLogEnds(
-    excerpt.nodes.map(node => nodeAt(stage, node, record.isInferred === true)),
-    stage.logEnds,
-  );
+  const nodes = excerpt.nodes.map(node => nodeAt(stage, node));
   const members = nodes.filter(({ state }) => state !== 'removed');
   return {
     ...near,

@@ -8,6 +8,7 @@ import type { StepDownReason } from '../raft/types/decision.ts';
 import type { RaftId } from '../raft/types/ids.ts';
 import type { NodeIndex } from './peer-id.ts';
 import type { Outcome } from './requests/outcome.ts';
+import type { LogStatus } from './status/log-status.ts';
 import type { RepairEvent } from './trace/repair-watch.ts';
 import type { RaftReport } from './trace/reporter.ts';
 import type { Trace } from './trace/trace.ts';
@@ -98,8 +99,8 @@ export interface Environment {
   readonly verifiesEntry?: (index: number) => boolean;
   /** Receives trace events. If null, no events are created. */
   readonly trace: Trace | null;
-  /** Receives what the pictures of the cluster show about this node. */
-  readonly report?: (report: RaftReport) => void;
+  /** Receives what the pictures of the cluster show about this node, with its log at that moment. */
+  readonly report?: (report: RaftReport, log: LogStatus) => void;
   /** Writes to the event log. */
   event(event: DriverEvent): void;
   /** Called when work finished outside a turn, so `turn()` is due. May also be called during a turn. */

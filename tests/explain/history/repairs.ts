@@ -42,10 +42,10 @@ export function judgeRepair(
           log.last === last.index &&
           log.termOf(last.index) === last.term &&
           log.termOf(first.index) === first.term &&
-          logs[at + 1]?.termOf(first.index) !== first.term,
+          (fact.isBySnapshot === true || logs[at + 1]?.termOf(first.index) !== first.term),
       );
       assert.ok(isIt, where);
-      assert.is(drawnEnd, first.index - 1, where);
+      assert.is(drawnEnd, last.index, where);
     }
     if (fact.kind !== 'caught-up' || drawn === undefined) continue;
     assert.is(drawnEnd, fact.index, where);

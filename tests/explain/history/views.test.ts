@@ -190,8 +190,7 @@ function judgeTerminal({ truth, records, hasStrayMessages }: Run): void {
       }
       for (const fact of facts) {
         seen.add(fact.kind);
-        if (isRepair(fact))
-          judgeRepair(truth, fact, statusAtStage(near, record, stage), [fromMs, toMs], where);
+        if (isRepair(fact)) judgeRepair(truth, fact, statusAtStage(near, stage), [fromMs, toMs], where);
         if (fact.kind !== 'leads') continue;
         const won = rounds.find(({ hasWon, term }) => hasWon && term === fact.term);
         assert.equal([won?.candidate, won?.votes], [fact.nodes[0], fact.votes.length], where);
@@ -228,7 +227,9 @@ async function judge(file: ScriptFile, seed: number): Promise<void> {
   judgeTerminal(ran);
   const told = ran.events.flatMap(({ node, cluster }) => {
     const detail = cluster?.kind === 'told' ? cluster.detail : null;
-    return detail?.code === 'entries-deleted' ? `${node} ${detail.first.index} ${detail.last.index}` : [];
+    return detail?.code === 'entries-deleted' && detail.isBySnapshot !== true
+      ? `${node} ${detail.first.index} ${detail.last.index}`
+      : [];
   });
   assert.equal(told.sort(), ran.truth.deletions.toSorted(), 'each deletion is one event');
 }

@@ -40,6 +40,13 @@ test('an entry that only a learner has is on no majority, and on no minority of 
   );
 });
 
+test('no leader replaces an entry that its node has committed', () => {
+  const raft = { 0: { lastIndex: 1284, commit: 1284, lastTerm: 6, tailTerms: [6, 6] } };
+  const text = entryText(0, 1284, { raft }, { term: 6 });
+  has(text, 'no leader can replace a committed entry');
+  assert.not.match(text, /replaces|never acknowledged/);
+});
+
 test('an entry says what it asks for', () => {
   has(
     entryText(1, 1284, {}),

@@ -44,6 +44,20 @@ const EVENTS: readonly (readonly [event: Told, says: (status: ClusterStatus) => 
     ],
     () => 'never committed',
   ],
+  [
+    [
+      'repair',
+      4,
+      'deletes',
+      {
+        code: 'entries-deleted',
+        first: { index: 4, term: 2 },
+        last: { index: 4, term: 2 },
+        isBySnapshot: true,
+      },
+    ],
+    () => 'n4 cannot tell whether these entries were committed',
+  ],
   [['restart', 4, 'started'], () => 'has read its log'],
   [['snapshot', 0, 'made a snapshot at index 1000'], () => 'the whole state up to one entry'],
   [['membership', 0, 'voters 0 1 2'], () => 'decisions need a majority of these voters'],

@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { explainMessage } from '../../../src/explain/texts/explain-message.ts';
 import type { SeenMessage } from '../../../src/explain/view/messages.ts';
 import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.ts';
+import type { RefusalReason } from '../../../src/store/raft/types/decision.ts';
 import { messageOf, NOW_MS, type StatusOptions, statusOf } from '../fixtures.ts';
 import { has, say } from './said.ts';
 
@@ -49,47 +50,66 @@ test('a heartbeat is not given the answer to another one', () => {
   has(messageText(0, beats, { down: [3] }), 'n3 is down');
 });
 
-test('who hears a leader is silent to candidates, and does not say no', () => {
+/** The status in which a voter reports this refusal. */
+const refusing = (voter: number, candidate: number, reason: RefusalReason<number>): StatusOptions => ({
+  raft: { [voter]: { refusals: [{ kind: 'vote-refused', candidate, term: 8, isPreVote: true, reason }] } },
+});
+
+test('a voter that ignores a candidate has the reason that it has reported, or none', () => {
   const asked = messageOf(1, 1, 3, 'PreVote', { term: 8, forced: false });
   has(
-    messageText(0, [asked]),
+    messageText(0, [asked], refusing(3, 1, { why: 'hears-leader', leader: 2 })),
     'There is no reply: n3 ignores candidates, because it has heard from the leader n2',
   );
-  has(
-    messageText(0, [messageOf(1, 1, 2, 'PreVote', { term: 8 })]),
-    'n2 ignores candidates, because it leads itself',
-  );
+  has(messageText(0, [asked]), 'There is no reply yet.');
   has(
     messageText(0, [messageOf(1, 1, 3, 'RequestVote', { forced: true })]),
     'The leader has requested this election',
   );
 });
 
-test('who refuses says why: by the term that was asked for, and by its own log', () => {
+test('a refused vote has the reason that the voter has reported, or none', () => {
   const ask = messageOf(1, 3, 1, 'PreVote', { term: 8, lastLogIndex: 1201, lastLogTerm: 6 });
   const no = messageOf(2, 1, 3, 'PreVoteReply', { term: 7, reject: true });
+  const reason = {
+    why: 'log-behind',
+    own: { index: 1284, term: 7 },
+    candidate: { index: 1201, term: 6 },
+  } as const;
   has(
-    messageText(1, [ask, no]),
+    messageText(1, [ask, no], refusing(1, 3, reason)),
     'would not vote for n3 in term 8',
     'ends at entry 1284 of term 7, the log of n3 ends at entry 1201',
   );
-  const voted = { raft: { 1: { term: 8, vote: 4 } } };
-  has(
-    messageText(1, [ask, { ...no, fields: { term: 8, reject: true } }], voted),
-    'it has voted for n4 in that term',
-  );
-  const upToDate = { term: 7, lastLogIndex: 1284, lastLogTerm: 7 };
-  const late = messageOf(1, 3, 1, 'RequestVote', upToDate);
-  const follows = { raft: { 1: { vote: null } } };
-  has(
-    messageText(1, [late, messageOf(2, 1, 3, 'RequestVoteReply', { reject: true })], follows),
-    'n2 leads already in that term',
-  );
+  has(messageText(1, [ask, no]), 'n1 would not vote for n3 in term 8.');
+});
+
+test('a rejection has the reason of the follower and the next step of the leader, as far as they have reported them', () => {
   const append = messageOf(1, 2, 3, 'AppendEntries', { prevLogIndex: 1281, prevLogTerm: 7, entries: 1 });
   const refused = messageOf(2, 3, 2, 'AppendEntriesReply', { index: 1281, reject: true, hintIndex: 1200 });
-  has(messageText(0, [append, refused]), 'does not have entry 1281', 'agree up to entry 1200 at most');
-  const newer = messageOf(2, 3, 2, 'AppendEntriesReply', { term: 9, index: 0, reject: false });
-  has(messageText(0, [append, newer]), 'rejects the message, because it is in the newer term 9');
+  const previous = { index: 1281, term: 7 };
+  const raft = {
+    2: { rejections: [{ kind: 'stepped-back', follower: 3, rejected: 1281, nextIndex: 1190 }] },
+    3: { rejections: [{ kind: 'append-rejected', leader: 2, previous, ownTerm: null }] },
+  } as const;
+  has(
+    messageText(1, [append, refused], { raft }),
+    "does not have the leader's entry 1281",
+    'continues with entry 1190',
+  );
+  assert.not.match(messageText(1, [append, { ...refused, fate: 'drop' }], { raft }), 'continues');
+  has(messageText(1, [append, refused]), 'n3 rejects what follows entry 1281.\n');
+  for (const reject of [false, true]) {
+    const newer = messageOf(2, 3, 2, 'AppendEntriesReply', { term: 9, index: 0, reject });
+    const outdated = {
+      3: { term: 9, rejections: [{ kind: 'leader-outdated', leader: 2, term: 9 }] },
+    } as const;
+    has(
+      messageText(0, [append, newer], { raft: outdated }),
+      'rejects the message, because it is in the newer term 9',
+    );
+    has(messageText(0, [append, newer]), 'n3 replies in term 9, and confirms no entry.');
+  }
 });
 
 test('what was lost, held, late or doubled says so, by what the link does now', () => {

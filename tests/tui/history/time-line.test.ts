@@ -139,10 +139,12 @@ test('what is typed in the past is done now, and seen', () => {
   assert.equal([leaderOf(program), lastLine(program)], [4, 'kill 0']);
 });
 
-test('a key that acts on a node returns to the present first', () => {
+test('a key that causes a fault acts only in the present', () => {
   const program = new Program();
   elected(program);
   program.press('[', '[', 'x');
+  assert.equal([program.sent, program.state.cursor === null], [[], false]);
+  program.press('escape', 'x');
   assert.equal([program.sent, program.state.cursor], [['kill 0'], null]);
 });
 

@@ -6,6 +6,7 @@
  */
 
 import type { ClusterStatus } from '../../../contract/status/status.ts';
+import type { LogStatus } from '../../../store/node/status/log-status.ts';
 import type { RefusalReason } from '../../../store/raft/types/decision.ts';
 import type { Role } from '../../../store/raft/types/ready.ts';
 import { type Decided, type Fact, type FollowedMessage, isRepair, type LossCause } from '../reasons/fact.ts';
@@ -27,8 +28,21 @@ export interface NodeRole {
   readonly compacted: number;
 }
 
-/** The cluster just before a node has reported a step. `links` has only the links with a fault. */
+/** The cluster just before a node has reported a step, with the log that came with the report. `links` has only the links with a fault. */
 export type StatusExcerpt = Pick<ClusterStatus, 'atMs' | 'nodes' | 'links' | 'calls'>;
+
+/** Gives a node the log that it has reported. */
+export function withLog(excerpt: StatusExcerpt, node: number, log: LogStatus): StatusExcerpt {
+  const own = excerpt.nodes[node];
+  if (own?.raft == null) return excerpt;
+  const { firstIndex, lastIndex, lastTerm, commit, applied, tailTerms, olderTerms = [] } = log;
+  const raft = { ...own.raft, firstIndex, lastIndex, lastTerm, commit, applied, tailTerms, olderTerms };
+  const { lag: _lag, ...withoutLag } = own;
+  return {
+    ...excerpt,
+    nodes: excerpt.nodes.with(node, { ...(lastIndex === own.raft.lastIndex ? own : withoutLag), raft }),
+  };
+}
 
 /** One request for votes or pre-votes to all voters. */
 export interface Ballot {

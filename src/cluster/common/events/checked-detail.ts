@@ -35,7 +35,7 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
   leader: { term: number },
   'step-down': { term: number, reason: stepDownReason },
   voters: { voters: nodes, outgoing: nodes, learners: nodes },
-  'entries-deleted': { first: entry, last: entry },
+  'entries-deleted': { first: entry, last: entry, isBySnapshot: optional(flag) },
   'caught-up': { entries: number, index: number },
   started: {},
   killed: {},
@@ -117,7 +117,7 @@ const REPORTS: {
   offered: { leader: number, previous: entry, isEarlier: flag },
   'append-rejected': { leader: number, previous: entry, ownTerm: value => value === null || number(value) },
   conflict: { leader: number, own: entry, leadersTerm: number },
-  deleted: { leader: number, first: entry, last: entry },
+  deleted: { leader: number, first: entry, last: entry, isBySnapshot: optional(flag) },
   'snapshot-part': { leader: number, receivedBytes: number, totalBytes: number },
   'caught-up': { leader: number, entries: number, index: number },
   compacted: { index: number },
@@ -129,7 +129,9 @@ export function checkedReport(line: Readonly<Record<string, unknown>>): RaftRepo
   const checks = checksFor(line, 'kind', REPORTS);
   return (
     checks &&
-    (Object.fromEntries(['kind', ...Object.keys(checks)].map(name => [name, line[name]])) as RaftReport)
+    (Object.fromEntries(
+      ['kind', ...Object.keys(checks)].filter(name => name in line).map(name => [name, line[name]]),
+    ) as RaftReport)
   );
 }
 

@@ -17,7 +17,7 @@ import type {
   Notice,
 } from '../../../contract/status/event-detail.ts';
 import { healthText } from '../../../contract/status/node-health.ts';
-import { entriesText, sizeText, stepDownText } from '../reasons/reason-text.ts';
+import { deletionText, sizeText, stepDownText } from '../reasons/reason-text.ts';
 
 type Row<Detail> = readonly [
   kind: ClusterEventKind | ((detail: Detail) => ClusterEventKind),
@@ -105,7 +105,7 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
     'snapshot',
     ({ index, bytes }) => `has installed a snapshot of ${sizeText(bytes)} at index ${index}`,
   ],
-  'entries-deleted': ['repair', ({ first, last }) => `deletes ${entriesText(first, last)}`],
+  'entries-deleted': ['repair', deletion => `deletes ${deletionText(deletion)}`],
   'caught-up': ['repair', ({ entries }) => `has caught up by ${count(entries, 'entry', 'entries')}`],
   'snapshot-not-made': ['fault', ({ error }) => `could not make a snapshot: ${error}`],
   'snapshot-not-installed': ['fault', ({ error }) => `could not take a snapshot: ${error}`],

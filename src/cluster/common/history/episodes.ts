@@ -5,6 +5,7 @@
  *
  * @module
  */
+import type { LogStatus } from '../../../store/node/status/log-status.ts';
 import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import {
   type Ballot,
@@ -15,6 +16,7 @@ import {
   type RecordedMessage,
   type Round,
   type StatusExcerpt,
+  withLog,
 } from '../actions/recorded-election.ts';
 import { type Fact, isRepair, repairedBy } from '../reasons/fact.ts';
 import { type History, joinFacts } from './history.ts';
@@ -37,7 +39,8 @@ interface Begun {
   /** The roles just before the campaign. */
   readonly nodes: readonly NodeRole[];
   readonly voters: number | null;
-  readonly before: StatusExcerpt | undefined;
+  /** Each voter has the log with which it has answered. */
+  before: StatusExcerpt | undefined;
   /** Whether the node has left the pre-vote behind. */
   isCandidate: boolean;
   isOver: boolean;
@@ -158,7 +161,7 @@ export class Episodes {
   }
 
   /** Passes the report on to the history. Reports and messages must come in the order of time. */
-  take(node: number, report: RaftReport, before?: StatusExcerpt): void {
+  take(node: number, report: RaftReport, before?: StatusExcerpt, log?: LogStatus): void {
     if (report.kind === 'became') this.#became(node, report, before);
     const facts = this.#history.take(node, report);
     const own = this.#campaigns.get(node)?.at(-1);
@@ -167,7 +170,11 @@ export class Episodes {
       const ballot = own.campaign[own.isCandidate ? 'vote' : 'preVote'];
       ballot.votes = [...new Set([...ballot.votes, ...report.votes])];
     }
-    if (report.kind === 'granted' || report.kind === 'vote-refused') this.#answered(node, report);
+    if (report.kind === 'granted' || report.kind === 'vote-refused') {
+      this.#answered(node, report);
+      const asking = this.#campaigns.get(report.candidate)?.at(-1);
+      if (asking?.isOver === false && asking.before && log) asking.before = withLog(asking.before, node, log);
+    }
     for (const fact of facts) this.#tell(fact, before);
   }
 
@@ -282,6 +289,12 @@ export class Episodes {
         node,
         Object.assign(item, { fact, before, nodes: withOwn(item.nodes, moment.nodes) }),
       );
+      // The later moments were recorded before this step of the node, but must not take it back.
+      for (const later of this.#items.slice(this.#items.indexOf(item) + 1))
+        if ('kind' in later && later.before !== undefined)
+          Object.assign(later, {
+            before: { ...later.before, nodes: withOwn(later.before.nodes, moment.before?.nodes) },
+          });
       return;
     }
     this.#items.push(moment);

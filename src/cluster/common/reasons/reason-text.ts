@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Deletion } from '../../../store/node/trace/repair-watch.ts';
 import type { EntryPosition, RefusalReason, StepDownReason } from '../../../store/raft/types/decision.ts';
 
 /** The tour states this half of a rule first, and then shows the reason. */
@@ -28,11 +29,16 @@ export const RULES = {
 export const entryText = ({ index, term }: EntryPosition): string => `entry ${index} of term ${term}`;
 
 /** Names a part of a log: `entries 4–5 of term 2`. */
-export function entriesText(first: EntryPosition, last: EntryPosition): string {
+function entriesText(first: EntryPosition, last: EntryPosition): string {
   if (first.index === last.index) return entryText(first);
   const terms = first.term === last.term ? `term ${first.term}` : `terms ${first.term}–${last.term}`;
   return `entries ${first.index}–${last.index} of ${terms}`;
 }
+
+export const deletionText = ({ first, last, isBySnapshot }: Deletion): string =>
+  isBySnapshot === true
+    ? `${entriesText(first, last)}, not known to be committed, for the leader's snapshot`
+    : entriesText(first, last);
 
 /** Formats a size in the units of `bandwidth`: `3.6 MB`. */
 export function sizeText(bytes: number): string {

@@ -49,8 +49,9 @@ export function nodesToRepair({ nodes, links, leader }: ClusterStatus): readonly
     const member = progressOf(leaders, node);
     if (state !== 'up' || raft === null || member === undefined || diskFault === 'full') return [];
     const differs = raft.lastIndex !== leaders.lastIndex || raft.lastTerm !== leaders.lastTerm;
-    const isApart =
-      raft.leader !== leader || member.state !== 'replicate' || leaders.commit - raft.lastIndex >= MIN_LAG;
+    // A deferred follower gets its entries later on purpose, in one message.
+    const hasMissed = leaders.commit - raft.lastIndex >= MIN_LAG && member.inflight > 1;
+    const isApart = raft.leader !== leader || member.state !== 'replicate' || hasMissed;
     return differs && isApart && isOpen(leader, node) && isOpen(node, leader) ? node : [];
   });
 }

@@ -8,7 +8,8 @@
  */
 
 import { isPerfect } from '../../../contract/link-faults.ts';
-import type { ClusterStatus } from '../../../contract/status/status.ts';
+import type { ClusterStatus, RaftStatus } from '../../../contract/status/status.ts';
+import type { LogStatus } from '../../../store/node/status/log-status.ts';
 import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import { decodeMessage } from '../../../store/node/wire/codec.ts';
 import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';
@@ -21,6 +22,7 @@ import {
   type RecordedMessage,
   type RecordingKind,
   type StatusExcerpt,
+  withLog,
 } from '../../common/actions/recorded-election.ts';
 import { Episodes } from '../../common/history/episodes.ts';
 import { History } from '../../common/history/history.ts';
@@ -107,6 +109,11 @@ const excerptOf = ({ atMs, nodes, links, calls = [] }: ClusterStatus): StatusExc
 export class ElectionRecorder {
   readonly #parts: ElectionRecorderParts;
   readonly #history = new History();
+  /** The log in the newest report of each node, and the status of that node which is older than this log. */
+  readonly #logs = new Map<
+    number,
+    { readonly log: LogStatus; readonly older: RaftStatus | null | undefined }
+  >();
   #id = 0;
   #kind: RecordingKind = 'election';
   #episodes = new Episodes(this.#history);
@@ -130,15 +137,37 @@ export class ElectionRecorder {
     return this.#stopListening !== null;
   }
 
-  /** Call this for each report of a node, also while nothing is recorded. */
-  report(node: number, report: RaftReport, atMs: number): void {
+  /** Call this for each report of a node, also while nothing is recorded. Another program reports no log. */
+  report(node: number, report: RaftReport, atMs: number, log?: LogStatus): void {
     this.#hasCandidate ||= report.kind === 'became' && report.role === 'candidate';
     if (isRepair(report)) this.#repairedMs = this.#parts.passedMs();
     if (this.#stopListening === null) this.#history.take(node, report);
     else {
-      const before = ANSWERS.has(report.kind) ? undefined : excerptOf(this.#parts.status());
-      this.#waiting.push({ atMs, add: () => this.#episodes.take(node, report, before) });
+      const status = this.#parts.status();
+      if (log !== undefined) this.#logs.set(node, { log, older: status.nodes[node]?.raft });
+      const before = ANSWERS.has(report.kind) ? undefined : this.#excerptOf(status);
+      const add = (): void =>
+        this.#episodes.take(node, report, before && this.#withSender(before, report), log);
+      this.#waiting.push({ atMs, add });
     }
+  }
+
+  #excerptOf(status: ClusterStatus): StatusExcerpt {
+    let excerpt = excerptOf(status);
+    for (const [node, { log, older }] of this.#logs)
+      if (status.nodes[node]?.raft?.tailTerms === older?.tailTerms) excerpt = withLog(excerpt, node, log);
+    return excerpt;
+  }
+
+  /** The status of a leader may be older than the entries that it has sent. Its next status has them. */
+  #withSender(excerpt: StatusExcerpt, report: RaftReport): StatusExcerpt {
+    if (report.kind !== 'caught-up' && report.kind !== 'offered' && report.kind !== 'append-rejected')
+      return excerpt;
+    const sent = report.kind === 'caught-up' ? report.index : report.previous.index;
+    const known = excerpt.nodes[report.leader]?.raft;
+    if (known == null || known.lastIndex >= sent) return excerpt;
+    const later = this.#parts.status().nodes[report.leader]?.raft;
+    return later?.term === known.term ? withLog(excerpt, report.leader, later) : excerpt;
   }
 
   /** Call this when a node stops running. */

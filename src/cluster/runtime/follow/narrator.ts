@@ -7,6 +7,7 @@
  * @module
  */
 import { longestDelayMs } from '../../../contract/link-faults.ts';
+import type { LogStatus } from '../../../store/node/status/log-status.ts';
 import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import type { KvResult } from '../../common/actions/action.ts';
 import type { Followed, Subject } from '../../common/actions/followed.ts';
@@ -85,8 +86,8 @@ export class Narrator {
   }
 
   /** Call this for each report of a node. */
-  report(node: number, report: RaftReport, atMs: number): void {
-    this.elections.report(node, report, atMs);
+  report(node: number, report: RaftReport, atMs: number, log: LogStatus): void {
+    this.elections.report(node, report, atMs, log);
     this.#active?.story?.hear?.(node, report);
   }
 

@@ -1,5 +1,5 @@
 /**
- * The repair of logs that differ from the leader's: the offers of the leader, and what the followers report about them.
+ * The repair of logs that differ from the leader's: the steps that the nodes report about it.
  *
  * @module
  */
@@ -23,10 +23,9 @@ export class RepairStory implements Story {
   readonly #leader: number;
   /** The nodes that have not caught up yet. */
   readonly #behind: Set<number>;
-  /** For each node, the entry after which the last told offer begins. */
-  readonly #offers = new Map<number, number>();
+  /** The nodes that have reported an offer or a snapshot. */
+  readonly #offers = new Set<number>();
   readonly #facts: Fact[] = [];
-  #seenPassages = 0;
   #hasCaughtUp = false;
 
   constructor(leader: number, behind: readonly number[]) {
@@ -49,33 +48,24 @@ export class RepairStory implements Story {
     return {};
   }
 
-  /** A step tells an offer while it is in flight, so the later report of its receiver is no news. */
   hear(node: number, report: RaftReport): void {
     const fact = { ...report, nodes: [node] };
-    if (!isRepair(fact) || fact.kind === 'offered') return;
+    if (!isRepair(fact)) return;
+    if (fact.kind === 'offered' || fact.kind === 'snapshot-accepted') this.#offers.add(node);
     if (fact.kind === 'caught-up') this.#hasCaughtUp = this.#behind.delete(node) || this.#hasCaughtUp;
     this.#facts.push(fact);
   }
 
-  learn(moment: Moment, passages: readonly Passage[]): void {
+  learn(moment: Moment): void {
     const leader = this.#leader;
     this.#facts.unshift(...decided(moment, 'stepped-down'));
-    for (const { from, to, message, fate } of passages.slice(this.#seenPassages)) {
-      if (message.type !== 'AppendEntries' || from !== leader || !this.#behind.has(to) || fate === 'lost')
-        continue;
-      const previous = { index: message.prevLogIndex, term: message.prevLogTerm };
-      if (previous.index >= (this.#offers.get(to) ?? Number.POSITIVE_INFINITY)) continue;
-      this.#facts.push({ kind: 'offered', nodes: [to], leader, previous, isEarlier: this.#offers.has(to) });
-      this.#offers.set(to, previous.index);
-    }
-    this.#seenPassages = passages.length;
     const last = moment.nodes.get(leader)?.lastEntry;
     for (const node of this.#behind) {
       const own = moment.nodes.get(node)?.lastEntry;
-      // A node reports no repair if it has lacked only entries that are not committed.
-      if (own !== undefined && own.index === last?.index && own.term === last.term)
-        this.hear(node, { kind: 'caught-up', leader, entries: 0, index: own.index });
-      else if (moment.leader !== leader || !moment.reached.includes(node)) this.#behind.delete(node);
+      // A node reports no repair if it has lacked only entries that are not committed. There is nothing to tell then.
+      const isEqual = own !== undefined && own.index === last?.index && own.term === last.term;
+      if ((isEqual && !this.#offers.has(node)) || moment.leader !== leader || !moment.reached.includes(node))
+        this.#behind.delete(node);
     }
   }
 

@@ -29,9 +29,10 @@ import { ReadService } from '../reads/read-service.ts';
 import type { Outcome } from '../requests/outcome.ts';
 import { Resender } from '../resend/resender.ts';
 import { Snapshots } from '../snapshots/snapshots.ts';
+import { describeLog, type LogStatus } from '../status/log-status.ts';
 import { DecisionLog } from '../trace/decision-log.ts';
 import { RepairWatch } from '../trace/repair-watch.ts';
-import { Reporter } from '../trace/reporter.ts';
+import { type RaftReport, Reporter } from '../trace/reporter.ts';
 import { Tracer } from '../trace/tracer.ts';
 import { Proposals } from '../writes/proposals.ts';
 import { Proposer } from '../writes/proposer.ts';
@@ -91,9 +92,11 @@ export function assembleParts(
   const watch = new ElectionWatch(electionTicks, () => environment.random(), electionTicksMax);
   const raft = createRaft(options, given, watch);
   const clock = { tick: 0 };
-  const repairs = new RepairWatch({ raft, environment, clock, options, nowMs: () => pacedMsOf(environment) });
-  const reporter = new Reporter(raft, repairs, report => environment.report?.(report));
-  const decisions = new DecisionLog(epoch, reporter);
+  const log = (): LogStatus => describeLog(raft, machine.lastApplied);
+  const report = (one: RaftReport, before?: LogStatus): void => environment.report?.(one, before ?? log());
+  const repairs = new RepairWatch({ raft, environment, clock, options, log, report });
+  const reporter = new Reporter(raft, repairs, report);
+  const decisions = new DecisionLog(epoch, raft.term, reporter);
   raft.listener = decisions;
   const outbox = new Outbox(node, environment);
   const tracer = createTracer(given);
@@ -147,6 +150,7 @@ export function assembleParts(
   );
   const roundTrips = new RoundTrips(raft, environment);
   const snapshots = new Snapshots({
+    decisions,
     repairs,
     roundTrips,
     phases,

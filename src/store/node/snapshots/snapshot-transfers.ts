@@ -6,6 +6,7 @@
  *
  * @module
  */
+import type { DecisionListener } from '../../raft/types/decision.ts';
 import type { RaftId } from '../../raft/types/ids.ts';
 import type { InstallSnapshot } from '../../raft/types/message.ts';
 import type { NodeStorage } from '../../storage/node-storage.ts';
@@ -26,6 +27,7 @@ const CHUNK_NUMBERS_PER_TERM = 2 ** 24;
 const COST_TO_BEGIN_ANEW = 1.5;
 
 export interface TransferParts extends SnapshotAuditParts {
+  readonly decisions: Pick<DecisionListener, 'decided'>;
   readonly phases: Phases;
   readonly storage: NodeStorage;
   readonly outbox: Outbox;
@@ -70,7 +72,7 @@ export class SnapshotTransfers {
 
   /** Sends the newest snapshot to `message.to`, as the core requested. The message itself is not sent. */
   begin({ to, term }: InstallSnapshot): void {
-    const { raft, options, outbox, environment, phases } = this.#parts;
+    const { raft, options, outbox, environment, phases, decisions } = this.#parts;
     // The node may have lost its leadership later in the same turn. Its chunks would then pass for those of the next leader.
     if (raft.role !== 'leader' || raft.term !== term) return;
     this.#end(to);
@@ -103,6 +105,7 @@ export class SnapshotTransfers {
       { chunkBytes: limits.snapshotChunkBytes, chunksInFlight: limits.snapshotChunksInFlight, electionTicks },
     );
     this.#senders.set(to, sender);
+    decisions.decided({ kind: 'snapshot-sent', follower: to, index: sender.index });
     environment.event({ code: 'snapshot-sent', index: sender.index, to: nodeOf(to) });
     this.#pump(sender);
   }

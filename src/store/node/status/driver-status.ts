@@ -10,11 +10,8 @@ import type { Role } from '../../raft/types/ready.ts';
 import type { HashCheckpoint } from '../apply/checkpoints.ts';
 import type { NodeParts } from '../loop/node-parts.ts';
 import { incarnationOf, nodeOf } from '../peer-id.ts';
-import type { Refusal } from '../trace/decision-log.ts';
-
-const TAIL_ENTRIES = 32;
-/** Maximum number of terms that are reported before the tail. Older ones are left out. */
-const OLDER_TERMS = 8;
+import type { Refusal, Rejection } from '../trace/decision-log.ts';
+import { describeLog, type LogStatus } from './log-status.ts';
 
 export interface FollowerProgress {
   readonly node: number;
@@ -34,7 +31,7 @@ export interface FollowerProgress {
   readonly behindBytes?: number;
 }
 
-export interface RaftStatus {
+export interface RaftStatus extends LogStatus {
   /** Level of the cluster, as far as this node has applied the log. Nodes of the first level do not report it. */
   readonly level?: number;
   readonly role: Role;
@@ -42,11 +39,6 @@ export interface RaftStatus {
   /** Node that got this node's vote in `term`. Null if this node has not voted. */
   readonly vote: number | null;
   readonly leader: number | null;
-  readonly firstIndex: number;
-  readonly lastIndex: number;
-  readonly lastTerm: number;
-  readonly commit: number;
-  readonly applied: number;
   readonly snapshotIndex: number;
   readonly electionElapsedMs: number;
   readonly electionTimeoutMs: number;
@@ -59,14 +51,12 @@ export interface RaftStatus {
   readonly promoting?: readonly number[];
   /** Progress of the members. Empty except on the leader. */
   readonly progress: readonly FollowerProgress[];
-  /** Terms of the last entries, oldest first. The last term belongs to `lastIndex`. */
-  readonly tailTerms: readonly number[];
-  /** Terms of the entries before `tailTerms`, as alternating first index and term. Absent if there are none, or they are unknown. */
-  readonly olderTerms?: readonly number[];
   /** The nodes whose votes or pre-votes this candidate has counted in its current round. Empty if it reports none. */
   readonly votesGranted: readonly number[];
-  /** The newest refusal for each candidate in this term or for the next one, with its reason. Absent if there is none. */
+  /** The newest refusal for each candidate that the node has refused in this term, with its reason. Absent if there is none. */
   readonly refusals?: readonly Refusal[];
+  /** The newest decisions of this term to reject a leader's message, or to act on such a rejection. Absent if there is none. */
+  readonly rejections?: readonly Rejection[];
   /** Hashes of the applied state at the last checkpoints, oldest first. All nodes hash their state at the same indexes. */
   readonly checkpoints?: readonly HashCheckpoint[];
 }
@@ -128,23 +118,15 @@ function describeRaft(parts: NodeParts): RaftStatus {
   const { tickMs } = options;
   const status = raft.status();
   const { configuration } = status;
-  // The storage lacks the entries that wait for the disk, and still has those that they replace.
-  const termOf = (index: number): number => raft.termAt(index) ?? 0;
-  const tailTerms = termsOfTail(termOf, status.firstIndex, status.lastIndex);
-  const olderTerms = termStarts(termOf, status.firstIndex, status.lastIndex - tailTerms.length);
   const { promoting } = parts.membership;
-  const refusals = parts.decisions.refusalsSince(status.term);
+  const { refusals, rejections } = parts.decisions.reasons();
   return {
     level: machine.level,
     role: status.role,
     term: status.term,
     vote: nodeOrNull(status.vote),
     leader: nodeOrNull(status.leader),
-    firstIndex: status.firstIndex,
-    lastIndex: status.lastIndex,
-    lastTerm: termOf(status.lastIndex),
-    commit: status.commitIndex,
-    applied: machine.lastApplied,
+    ...describeLog(raft, machine.lastApplied),
     snapshotIndex: storage.snapshot()?.index ?? 0,
     electionElapsedMs: watch.elapsedTicks * tickMs,
     electionTimeoutMs: watch.timeoutTicks * tickMs,
@@ -154,10 +136,9 @@ function describeRaft(parts: NodeParts): RaftStatus {
     ...(configuration.voters.includes(status.id) ? {} : { lacksVote: true }),
     ...(promoting.length === 0 ? {} : { promoting: nodesOf(promoting) }),
     progress: status.progress.map(progress => describeFollower(progress, parts)),
-    tailTerms,
-    ...(olderTerms.length === 0 ? {} : { olderTerms }),
     votesGranted: nodesOf(raft.votes),
     ...(refusals.length === 0 ? {} : { refusals }),
+    ...(rejections.length === 0 ? {} : { rejections }),
     checkpoints: checkpoints.recent,
   };
 }
@@ -190,33 +171,6 @@ function behindBytesOf(
   return (
     storage.bytesAfter(heldIndex) + (transfer === undefined ? 0 : transfer.totalBytes - transfer.acknowledged)
   );
-}
-
-type TermOf = (index: number) => number;
-
-function termsOfTail(termOf: TermOf, firstIndex: number, lastIndex: number): readonly number[] {
-  const terms: number[] = [];
-  for (let index = Math.max(firstIndex, lastIndex - TAIL_ENTRIES + 1); index <= lastIndex; index++) {
-    terms.push(termOf(index));
-  }
-  return terms;
-}
-
-/** Finds the first index of each of the last terms by binary search, because terms never decrease along a log. */
-function termStarts(termOf: TermOf, first: number, last: number): readonly number[] {
-  const starts: number[] = [];
-  for (let end = last; end >= first && starts.length < 2 * OLDER_TERMS;) {
-    const term = termOf(end);
-    let [low, high] = [first, termOf(first) === term ? first : end];
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if (termOf(middle) < term) low = middle + 1;
-      else high = middle;
-    }
-    starts.unshift(low, term);
-    end = low - 1;
-  }
-  return starts;
 }
 
 function nodeOrNull(id: RaftId): number | null {

@@ -15,10 +15,16 @@ import { nodeOf } from '../peer-id.ts';
 import type { Reporter } from './reporter.ts';
 
 const MAX_DECISIONS = 128;
+/** Each status has the rejections. The explanation of an older one gives no reason. */
+const MAX_REJECTIONS = 12;
 
 /** A decision that names nodes by their numbers. */
 export type NodeDecision = Decision<number>;
 export type Refusal = DecisionOf<'vote-refused', number>;
+export type Rejection = DecisionOf<
+  'leader-outdated' | 'append-rejected' | 'stepped-back' | 'stepped-down',
+  number
+>;
 
 /** Identifies a decision of one node. `epoch` counts the starts of the node, and `number` its decisions since the start. */
 export interface DecisionMark {
@@ -74,14 +80,19 @@ export class DecisionLog implements DecisionListener {
   readonly #newest: NodeDecision[] = [];
   #count = 0;
   #countAtLastRead = 0;
+  /** The term of the refusals and the rejections. */
+  #term: number;
   readonly #refusals = new Map<number, Refusal>();
+  #rejections: readonly Rejection[] = [];
 
-  constructor(epoch: number, reporter: Reporter) {
+  constructor(epoch: number, term: number, reporter: Reporter) {
+    this.#term = term;
     this.#epoch = epoch;
     this.#reporter = reporter;
   }
 
   stepped(step: ElectionStep): void {
+    if (step.kind === 'became') this.#enter(step.term);
     this.#reporter.stepped(step);
   }
 
@@ -91,8 +102,33 @@ export class DecisionLog implements DecisionListener {
     this.#count += 1;
     if (this.#newest.push(decision) > MAX_DECISIONS) this.#newest.shift();
     if (this.#count - this.#countAtLastRead >= MAX_DECISIONS) this.watchesRequests = false;
-    if (decision.kind === 'stepped-down') this.#lastStepDown = decision;
-    if (decision.kind === 'vote-refused') this.#refusals.set(decision.candidate, decision);
+    switch (decision.kind) {
+      case 'vote-refused':
+        this.#refusals.set(decision.candidate, decision);
+        break;
+      case 'stepped-down':
+        this.#lastStepDown = decision;
+        if (decision.reason.why === 'newer-term') this.#enter(decision.reason.term);
+        this.#keep(decision);
+        break;
+      case 'leader-outdated':
+      case 'append-rejected':
+      case 'stepped-back':
+        this.#keep(decision);
+        break;
+      default:
+    }
+  }
+
+  #enter(term: number): void {
+    if (term === this.#term) return;
+    this.#term = term;
+    this.#refusals.clear();
+    this.#rejections = [];
+  }
+
+  #keep(rejection: Rejection): void {
+    this.#rejections = [...this.#rejections.slice(1 - MAX_REJECTIONS), rejection];
   }
 
   /** The mark of the newest decision. */
@@ -117,9 +153,8 @@ export class DecisionLog implements DecisionListener {
     return this.#lastStepDown?.term === term ? { term, reason: this.#lastStepDown.reason } : { term };
   }
 
-  /** Returns the newest refusal for each candidate that has asked for `term` or a later term. */
-  refusalsSince(term: number): readonly Refusal[] {
-    if (this.#refusals.size === 0) return [];
-    return [...this.#refusals.values()].filter(refusal => refusal.term >= term);
+  /** Returns the decisions of the current term that explain a reply, or its absence. */
+  reasons(): { readonly refusals: readonly Refusal[]; readonly rejections: readonly Rejection[] } {
+    return { refusals: [...this.#refusals.values()], rejections: this.#rejections };
   }
 }

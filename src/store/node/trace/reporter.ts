@@ -48,6 +48,8 @@ export class Reporter {
   readonly #repairs: RepairWatch;
   #firstIndex: number;
   #configuration: ConfState | null = null;
+  /** The report of a new leader waits until its log has the first entry of the term. */
+  #elected: RaftReport | null = null;
 
   constructor(raft: Raft, repairs: RepairWatch, report: (report: RaftReport) => void) {
     this.#raft = raft;
@@ -61,13 +63,18 @@ export class Reporter {
   stepped(step: ElectionStep): void {
     if (step.kind === 'counted') this.#report({ ...step, votes: nodesOf(step.votes) });
     else if (step.kind === 'granted') this.#report({ ...step, candidate: nodeOf(step.candidate) });
-    else this.#report({ ...step, leader: step.leader === null ? null : nodeOf(step.leader) });
+    else {
+      const became = { ...step, leader: step.leader === null ? null : nodeOf(step.leader) };
+      if (step.role === 'leader') this.#elected = became;
+      else this.#report(became);
+    }
   }
 
   decided(decision: Decision<number>): void {
     if (decision.kind === 'snapshot-accepted') this.#firstIndex = decision.index + 1;
-    if (isReported(decision)) this.#report(decision);
+    if (decision.kind === 'elected' && this.#elected !== null) this.#report(this.#elected);
     this.#repairs.decided(decision);
+    if (isReported(decision)) this.#report(decision);
   }
 
   /** Call this at the end of each turn. */

@@ -70,9 +70,17 @@ export type Decision<Member = RaftId> =
       readonly previous: EntryPosition;
       readonly ownTerm: number | null;
     }
-  /** After a rejection, the leader continues with the earlier entry `nextIndex`. */
-  | { readonly kind: 'stepped-back'; readonly follower: Member; readonly nextIndex: number }
-  /** Compaction has removed entries that the follower needs. The snapshot ends at the entry `index`. */
+  /** The follower has rejected what follows the entry `rejected`, so the leader continues with the earlier entry `nextIndex`. */
+  | {
+      readonly kind: 'stepped-back';
+      readonly follower: Member;
+      readonly rejected: number;
+      readonly nextIndex: number;
+    }
+  /**
+   * Compaction has removed entries that the follower needs. The snapshot ends at the entry `index`. The core only asks for a snapshot, so
+   * the code that begins the transfer reports this.
+   */
   | { readonly kind: 'snapshot-sent'; readonly follower: Member; readonly index: number }
   /** The follower replaces its log and its data with a snapshot that ends at the entry `index`. */
   | { readonly kind: 'snapshot-accepted'; readonly leader: Member; readonly index: number }

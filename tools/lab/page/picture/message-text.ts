@@ -41,6 +41,7 @@ export function textOfMessage(flight: LoggedFlight, view: LiveView): MessageText
         ? { ...text('entries', ''), ...carriedBy(flight, view) }
         : text('beat', '');
     case 'AppendEntriesReply':
+      if (fields.index === 0) return text('other', `term ${term}`);
       return fields.reject === true ? text('no', 'no') : text('other', 'ok');
     case 'Heartbeat':
       return text('beat', isForRead ? 'still me?' : '');
