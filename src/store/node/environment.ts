@@ -8,7 +8,7 @@ import type { StepDownReason } from '../raft/types/decision.ts';
 import type { RaftId } from '../raft/types/ids.ts';
 import type { NodeIndex } from './peer-id.ts';
 import type { Outcome } from './requests/outcome.ts';
-import type { LogStatus } from './status/log-status.ts';
+import type { LogStatus } from './trace/log-status.ts';
 import type { RepairEvent } from './trace/repair-watch.ts';
 import type { RaftReport } from './trace/reporter.ts';
 import type { Trace } from './trace/trace.ts';

@@ -24,6 +24,7 @@ const GONE: Explained = { title: 'A message', lines: ['It was too long ago to be
 /** A phone has no keys, so a text names the buttons of the node's card. */
 const BUTTONS = { restart: 'Choose “Start”', resume: 'Choose “Go on”' };
 
+/** The picture shows each node as it is now, so the texts must not use its last report. */
 function statusOf({ control, experiment, machine }: LabSession): ExplainedStatus {
   const switches = storyOf(experiment) === null ? machine.runtime.spec.config.switches : PAPER_CONFIG;
   const turnedOff = [
@@ -31,7 +32,16 @@ function statusOf({ control, experiment, machine }: LabSession): ExplainedStatus
     ...(switches?.preVote === false ? (['pre-vote'] as const) : []),
     ...(switches?.checkQuorum === false ? (['check-quorum'] as const) : []),
   ];
-  return { ...control.status(), turnedOff };
+  const status = control.status();
+  const nodes = status.nodes.map(node => ({
+    ...node,
+    raft: machine.group.nodes[node.node]?.driver?.status().raft ?? node.raft,
+  }));
+  const commit = Math.max(
+    0,
+    ...nodes.map(({ state, raft }) => (state === 'removed' ? 0 : (raft?.commit ?? 0))),
+  );
+  return { ...status, nodes, commit, turnedOff };
 }
 
 export function explainFlight(session: LabSession, id: number): Explained {

@@ -6,7 +6,7 @@
  */
 
 import type { ClusterStatus } from '../../../contract/status/status.ts';
-import type { LogStatus } from '../../../store/node/status/log-status.ts';
+import type { LogStatus } from '../../../store/node/trace/log-status.ts';
 import type { RefusalReason } from '../../../store/raft/types/decision.ts';
 import type { Role } from '../../../store/raft/types/ready.ts';
 import { type Decided, type Fact, type FollowedMessage, isRepair, type LossCause } from '../reasons/fact.ts';

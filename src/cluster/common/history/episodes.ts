@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { LogStatus } from '../../../store/node/status/log-status.ts';
+import type { LogStatus } from '../../../store/node/trace/log-status.ts';
 import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import {
   type Ballot,

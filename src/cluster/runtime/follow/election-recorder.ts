@@ -9,7 +9,7 @@
 
 import { isPerfect } from '../../../contract/link-faults.ts';
 import type { ClusterStatus, RaftStatus } from '../../../contract/status/status.ts';
-import type { LogStatus } from '../../../store/node/status/log-status.ts';
+import type { LogStatus } from '../../../store/node/trace/log-status.ts';
 import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import { decodeMessage } from '../../../store/node/wire/codec.ts';
 import { MESSAGE_KINDS } from '../../../store/node/wire/frame.ts';

@@ -7,7 +7,7 @@
  * @module
  */
 import { longestDelayMs } from '../../../contract/link-faults.ts';
-import type { LogStatus } from '../../../store/node/status/log-status.ts';
+import type { LogStatus } from '../../../store/node/trace/log-status.ts';
 import type { RaftReport } from '../../../store/node/trace/reporter.ts';
 import type { KvResult } from '../../common/actions/action.ts';
 import type { Followed, Subject } from '../../common/actions/followed.ts';

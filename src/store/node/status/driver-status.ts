@@ -11,7 +11,7 @@ import type { HashCheckpoint } from '../apply/checkpoints.ts';
 import type { NodeParts } from '../loop/node-parts.ts';
 import { incarnationOf, nodeOf } from '../peer-id.ts';
 import type { Refusal, Rejection } from '../trace/decision-log.ts';
-import { describeLog, type LogStatus } from './log-status.ts';
+import { describeLog, type LogStatus } from '../trace/log-status.ts';
 
 export interface FollowerProgress {
   readonly node: number;

@@ -11,8 +11,8 @@ import type { Raft } from '../../raft/raft.ts';
 import type { Decision, DecisionOf, EntryPosition } from '../../raft/types/decision.ts';
 import type { AppendEntries, Heartbeat, InstallSnapshot } from '../../raft/types/message.ts';
 import { nodeOf } from '../peer-id.ts';
-import type { LogStatus } from '../status/log-status.ts';
 import type { SnapshotChunk } from '../wire/messages.ts';
+import type { LogStatus } from './log-status.ts';
 
 /** A node that still hears its leader has fallen behind if it lacks so many committed entries, and has got none for so many heartbeats. */
 const BEHIND = { entries: 4, heartbeats: 2 };
