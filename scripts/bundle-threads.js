@@ -12,7 +12,13 @@ import { MAP_SETTINGS, withLineMap } from './line-maps.js';
 import { ownPlaces } from './own-places.js';
 
 /** The program of each thread. */
-const THREADS = { node: 'node', runtime: 'runtime', 'one-thread': 'runtime', 'test-store': 'test-store' };
+const THREADS = {
+  node: 'node',
+  'breakable-node': 'breakable-node',
+  runtime: 'runtime',
+  'one-thread': 'runtime',
+  'test-store': 'test-store',
+};
 const FOLDER = join('dist', 'threads');
 
 const SETTINGS = {

@@ -135,6 +135,7 @@ function planStart(args: Arguments, config: ClusterConfig, configFile: string): 
           config: place,
           users: loadUsers(config, process.env),
           waitForLeader: false,
+          breakable: true,
           campaignsAtStart: args.data === null && config.electionTimeoutMinMs < WATCHABLE_TIMEOUT_MS,
           gateway: args.gateway,
           signal,

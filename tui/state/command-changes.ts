@@ -21,7 +21,7 @@ function isReadingForm(line: string): boolean {
   const parsed = parseQuietly(line);
   const action = parsed === null ? null : withoutTry(parsed);
   if (action?.kind === 'via') return rowOf(action.action).change === 'nothing';
-  return action?.kind === 'show-matrix' || action?.kind === 'show-clients' || action?.kind === 'show-speed';
+  return action?.kind.startsWith('show-') === true;
 }
 
 /** Returns the effect of a command. An unknown command may change anything. */

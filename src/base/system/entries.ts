@@ -11,7 +11,7 @@ declare const BUNDLED: true | undefined;
 export const IS_BUNDLE = typeof BUNDLED !== 'undefined';
 
 /** The threads of a cluster load saved compiled code (`scripts/bundle-threads.js`). The other threads share the files of the programs. */
-const CLUSTER_THREADS: readonly string[] = ['node', 'one-thread', 'runtime'];
+const CLUSTER_THREADS: readonly string[] = ['node', 'breakable-node', 'one-thread', 'runtime'];
 
 const PROGRAMS = { raftkv: 'src/cli/main', 'raftkv-tui': 'tui/main' };
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Arrival, type Bug, type Bugs, causesOf, isBug, type Thrown } from './bug.ts';
+import { type Arrival, type Bug, type Bugs, causesOf, isBug, isFailedAssertion, type Thrown } from './bug.ts';
 import { logBug, sourceStack, warnOfBug } from './bug-outlet.ts';
 import { bugText, bugTextWithStack } from './bug-text.ts';
 import { hideSecrets } from './secrets.ts';
@@ -30,6 +30,7 @@ let last: Bug | null = null;
 /** What the watches since the last bug wait for. */
 let next: NextBug | null = null;
 let ignoring = 0;
+let excusing = 0;
 let sink: BugSink = onceEach(bug => warnOfBug(bugTextWithStack(bug)));
 
 /** Records the error if it is a bug, and if nobody has recorded it yet. Returns null if the error is no bug. */
@@ -40,6 +41,7 @@ export function noteBug(error: unknown, arrival: Arrival = 'caught', node?: numb
   // An expected error of another thread is a bug of this one if nothing catches it.
   if (known != null || (known === null && arrival !== 'uncaught')) return known;
   if (ignoring > 0 || !isBug(error, arrival)) return null;
+  if (excusing > 0 && arrival !== 'uncaught' && isFailedAssertion(error)) return null;
   const innermost = causes.at(-1) ?? { message: error };
   const bug = bugOf(innermost, node);
   withVerdict(innermost, bug);
@@ -124,6 +126,12 @@ export function onceEach(report: BugSink): BugSink {
 export function ignoreBugs(): () => void {
   ignoring++;
   return () => void ignoring--;
+}
+
+/** For nodes that break a rule of Raft on purpose: a failed assertion is no bug until the returned function is called. Other bugs still count. */
+export function excuseAssertions(): () => void {
+  excusing++;
+  return () => void excusing--;
 }
 
 /** Node.js reports an unhandled rejection only after the current task. Await this function before a verdict. */

@@ -90,6 +90,12 @@ const isShortage = ({ name, code, message }: Thrown): boolean =>
 const isMistake = (error: Thrown): boolean =>
   BUG_CODES.has(error.code) || (MISTAKES.has(error.name) && !isOfNodeJs(error));
 
+const ASSERTION_CODES: ReadonlySet<unknown> = new Set(['invariant-violated', 'core-failed']);
+
+/** Whether the store has found that its own state contradicts itself. */
+export const isFailedAssertion = (error: unknown): boolean =>
+  causesOf(error).some(({ code }) => ASSERTION_CODES.has(code));
+
 /** The message of a file begins with the code. That of a socket does not, and its error needs a listener. */
 const isFailedWrite = ({ syscall, code, message }: Thrown): boolean =>
   syscall === 'write' && String(message).startsWith(`${code}:`);

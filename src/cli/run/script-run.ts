@@ -28,7 +28,7 @@ import type { NodeStatus } from '../../contract/status/status.ts';
 import type { Measurements } from '../../harness/load/measure.ts';
 import { Observer, type Timeline } from '../../harness/observer.ts';
 import { pause } from '../../harness/pause.ts';
-import { ignoredConfigNotes, overrulingOf } from '../../sim/cluster/simulated-script.ts';
+import { consequenceNotes, ignoredConfigNotes, overrulingOf } from '../../sim/cluster/simulated-script.ts';
 import { loadStart } from '../serve/served-nodes.ts';
 import { FaultChanges } from './fault-periods.ts';
 import { scriptLoad } from './script-load.ts';
@@ -88,6 +88,7 @@ async function onRealCluster(file: ScriptFile, settings: RunSettings): Promise<S
     seed,
     threads,
     isThrowaway: true,
+    breakable: true,
     ...(trace !== undefined && { traceFile: trace }),
   });
   const beforeVerdict = node === undefined ? () => askNodes(cluster, settings.signal) : undefined;
@@ -128,7 +129,7 @@ async function onSimulatedCluster(file: ScriptFile, settings: RunSettings): Prom
   const spec = { plan: scriptPlan(file, settings.seed), traceFile: settings.trace };
   return withSimulatedCluster(spec, async ({ handle, machine }) => {
     const ran = await runOn(handle, file, settings);
-    const run = { ...ran, notes: [...ran.notes, ...ignoredConfigNotes(file)] };
+    const run = { ...ran, notes: [...ran.notes, ...consequenceNotes(machine), ...ignoredConfigNotes(file)] };
     const overruling = overrulingOf(run.outcome, machine);
     return overruling === null ? run : overruled(run, overruling.verdict, overruling.why);
   });

@@ -130,7 +130,7 @@ function parsed(
 function refusalOf(action: PlainAction): string | null {
   if (action.kind === 'workload' && action.settings.stale)
     return 'a series checks every read, so it takes no stale reads';
-  if (action.kind === 'expect' && action.condition.kind === 'not-linearizable')
+  if (action.kind === 'expect' && ['not-linearizable', 'write-lost'].includes(action.condition.kind))
     return 'a series expects a linearizable history';
   if ('condition' in action && ['latency', 'throughput'].includes(action.condition.kind))
     return `a series measures the ${action.condition.kind} itself, and shows it in its table`;

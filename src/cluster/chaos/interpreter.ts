@@ -257,6 +257,7 @@ class LineInterpreter implements Interpreter {
       session: sessionOf(origin),
       role: isClient ? 'client' : 'operator',
       clients,
+      isLocal: origin.owner.kind === 'local',
       isScript: isScript(origin.owner),
       context: isScript(origin.owner) ? this.#contextOfScript(clients) : this.#context,
       ends: [clients.end],

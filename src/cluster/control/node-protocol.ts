@@ -6,6 +6,7 @@
 
 import type { ClusterConfig } from '../../base/config/cluster-config.ts';
 import type { UserAccount } from '../../base/config/users.ts';
+import type { BrokenRules } from '../../contract/raft-rules.ts';
 import type { EventDetail } from '../../contract/status/event-detail.ts';
 import type { ClusterStatus } from '../../contract/status/status.ts';
 import type { HostList } from '../../store/kv/host-list.ts';
@@ -80,6 +81,8 @@ export interface NodeSpec {
   /** `Pace` of the process. */
   readonly pace: SharedArrayBuffer;
   readonly diskFault: DiskFault;
+  /** Absent until a rule was turned off. */
+  readonly rules?: BrokenRules | undefined;
   readonly reportIntervalMs: number;
   readonly clientFaults: readonly SharedClientFault[];
   readonly recordsCalls: boolean;
@@ -153,6 +156,8 @@ export interface NodeApi extends NodeLifecycle, NodeClients {
   renewLinkCertificates(tls: SocketTls): void;
   /** Updates `NodeSpec.certificates`. */
   setCertificates(state: CertificateState): void;
+  /** Updates `NodeSpec.rules`. */
+  setRules(rules: BrokenRules): void;
   /** Updates `NodeSpec.allowedLevel`. */
   allowLevel(level: number): void;
   /** Membership changes, leadership transfers and snapshots. The first two only work on the leader. */

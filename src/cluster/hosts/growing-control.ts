@@ -103,7 +103,8 @@ export class GrowingControl implements ClusterControl {
   async #changeHosts(change: HostChange): Promise<HostList | null> {
     // An earlier command may have added a host meanwhile.
     if (this.group !== null) return null;
-    return (await this.#load()).grow(this.#parts, change, {
+    using _growth = this.#parts.runtime.rules.beginGrowth();
+    return await (await this.#load()).grow(this.#parts, change, {
       stopListening: () => this.stopListening(),
       listen: () => this.listen(),
       onGrown: (group, control) => {

@@ -84,6 +84,11 @@ export interface ClusterOptions {
   readonly firstDatabase?: number;
   /** @internal If true, the store serves only a test, and accepts SAVE although it keeps nothing. */
   readonly isThrowaway?: boolean;
+  /**
+   * If true, `cluster.execute('rule NAME off')` turns a rule of Raft off, and `kill` loses the writes that a node has not synced. Has no
+   * effect with `dataDirectory`, with several hosts, or with `threads: 'one'`. Default: false.
+   */
+  readonly breakable?: boolean;
   /** Maximum heap size of each node. A node that exceeds it crashes and is restarted. Default: its share of the machine's memory. */
   readonly maxHeapMb?: number;
   /**
@@ -153,6 +158,8 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
   const host = options.host ?? grownHostOf(options.dataDirectory, config);
   const hosts = host === undefined ? null : hostsOf(host, config, options);
   const canGrow = hosts === null && config.servers.length === 1 && config.portStart !== 0;
+  const isBreakable =
+    options.breakable === true && options.dataDirectory === undefined && hosts === null && threads === 'many';
   return {
     nodes,
     config,
@@ -175,7 +182,8 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
       options.maxHeapMb === undefined
         ? memory
         : { ...memory, heapMb: options.maxHeapMb * nodesOfHeap, spareHeapMb: 0 },
-    nodeEntry: (options.testNodeEntry ?? threadEntry('node')).href,
+    nodeEntry: (options.testNodeEntry ?? threadEntry(isBreakable ? 'breakable-node' : 'node')).href,
+    isBreakable,
     threads,
     hosts,
     ...(canGrow ? { growth: growthOf(options) } : {}),

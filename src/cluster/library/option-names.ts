@@ -25,6 +25,7 @@ const CLUSTER_OPTIONS: OptionNames<ClusterOptions> = {
   users: true,
   firstDatabase: true,
   isThrowaway: true,
+  breakable: true,
   maxHeapMb: true,
   host: true,
   join: true,

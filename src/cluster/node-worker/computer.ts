@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import type { ClusterConfig } from '../../base/config/cluster-config.ts';
+import type { BrokenRules } from '../../contract/raft-rules.ts';
 import type { StateMachine } from '../../store/kv/state-machine.ts';
 import type { NodeDriver } from '../../store/node/driver.ts';
 import type { Disk } from '../../store/storage/disk/disk.ts';
@@ -18,7 +20,7 @@ import type { NodeLimit } from './node-limit.ts';
 
 export type ThreadUsage = Pick<NodeReport, 'heapBytes' | 'busy'>;
 
-interface DiskUser {
+export interface DiskUser {
   readonly spec: NodeSpec;
   emit(signal: NodeSignal): void;
   readonly reuseMemory?: (disk: SharedMemoryDisk) => void;
@@ -28,6 +30,8 @@ export interface Computer {
   readonly system: SystemFacts;
   /** Opens the node's directory, or its files in shared memory. */
   openDisk(user: DiskUser): Disk;
+  /** Turns exactly these rules off in this thread. Only `workers/breakable-node.ts` provides this method. */
+  setRules?(rules: BrokenRules): void;
   /** Returns null if the system does not tell. */
   freeBytesAt(directory: string): number | null;
   hashFile(directory: string): HashFile;

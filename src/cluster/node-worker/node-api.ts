@@ -125,6 +125,7 @@ export function nodeApi(
     sendReplies: limitMs => gateway.sendReplies(limitMs),
     renewLinkCertificates: tls => sockets?.renew(tls),
     setCertificates: gateway.setCertificates,
+    setRules: rules => place.computer?.setRules?.(rules),
     allowLevel: level => driver.allowLevel(level),
     control,
     setClientFaults: faults => clients.setClientFaults(faults),

@@ -40,6 +40,7 @@ export interface NodeResources extends Recovered {
 /** @throws any problem that storage finds */
 export function openResources(place: NodePlace): NodeResources {
   const { spec, time, rig } = place;
+  if (spec.rules !== undefined) place.computer?.setRules?.(spec.rules);
   const pace = new Pace(spec.pace, time.sharedMs);
   const trace = openTrace(place);
   const messageTrace = trace === null ? null : new MessageTrace(trace, spec.node, pace);

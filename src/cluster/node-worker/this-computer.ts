@@ -7,13 +7,17 @@ import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { addressSpaceLimit } from '../../base/system/address-space.ts';
 import { watchDeletions } from '../../base/system/idle-collector.ts';
-import { type SharedFileChange, SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.ts';
+import {
+  type SharedFileChange,
+  type SharedFiles,
+  SharedMemoryDisk,
+} from '../../store/storage/disk/shared-memory-disk.ts';
 import { noteSharedFile } from '../common/threads/shared-garbage.ts';
 import { THIS_SYSTEM } from '../common/threads/this-system.ts';
 import { threadMemory } from '../common/threads/thread-memory.ts';
 import { freeBytesAt } from '../data/disk-space.ts';
 import { readStoredHashes, writeStoredHashes } from '../data/stored-hashes.ts';
-import type { Computer } from './computer.ts';
+import type { Computer, DiskUser } from './computer.ts';
 import { IdleCores } from './idle-cores.ts';
 import { LiveMemory } from './live-memory.ts';
 import { MEMORY_SEGMENT_BYTES } from './node-disk.ts';
@@ -23,19 +27,28 @@ import { WatchedDisk } from './watched-disk.ts';
 
 const MIB = 2 ** 20;
 
+export function sendFileChange(user: DiskUser, change: SharedFileChange): void {
+  noteSharedFile(change);
+  user.emit({ kind: 'file', change });
+}
+
+export function openMemoryDisk(
+  user: DiskUser,
+  files: SharedFiles,
+  onChange: (change: SharedFileChange) => void,
+): SharedMemoryDisk {
+  const sizes = addressSpaceLimit() === null ? {} : { firstReserveBytes: 2 * MEMORY_SEGMENT_BYTES };
+  const disk = new SharedMemoryDisk(files, onChange, sizes);
+  user.reuseMemory?.(disk);
+  return disk;
+}
+
 export const THIS_COMPUTER: Computer = {
   system: THIS_SYSTEM,
   openDisk(place) {
     const { disk: spec, config } = place.spec;
     if (spec.kind === 'real') return new WatchedDisk(spec.directory, config.historyMb * MIB);
-    const sizes = addressSpaceLimit() === null ? {} : { firstReserveBytes: 2 * MEMORY_SEGMENT_BYTES };
-    const onChange = (change: SharedFileChange): void => {
-      noteSharedFile(change);
-      place.emit({ kind: 'file', change });
-    };
-    const disk = new SharedMemoryDisk(spec.files, onChange, sizes);
-    place.reuseMemory?.(disk);
-    return disk;
+    return openMemoryDisk(place, spec.files, change => sendFileChange(place, change));
   },
   freeBytesAt,
   hashFile: directory => ({

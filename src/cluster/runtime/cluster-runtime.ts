@@ -46,6 +46,7 @@ import {
   timeLimitOf,
 } from './request-time-limit.ts';
 import type { Roster } from './roster.ts';
+import { RuleBoard } from './rule-board.ts';
 import type { RuntimeSpec, UnresolvedPop } from './runtime-protocol.ts';
 import { startNodes } from './start-nodes.ts';
 import { TimeControl } from './time-control.ts';
@@ -76,6 +77,7 @@ export class ClusterRuntime {
   readonly fates: WriteFates;
   readonly view: ClusterView;
   readonly disks: DiskWatch;
+  readonly rules = new RuleBoard(this);
   /** Nodes whose last `add` or `remove` has ended without an `OK`. Repeating that command succeeds even if nothing is left to do. */
   readonly interrupted = new Set<number>();
   /** Called for every report of a node in this process. */
@@ -179,6 +181,7 @@ export class ClusterRuntime {
       policy: spec.restartPolicy,
       now: time.wallMs,
       schedule: time.later,
+      explain: (error, code) => this.rules.explain(error, code),
       onEvent: (node, event) => {
         if (event.kind === 'paused') this.trace?.node(node, 'pause');
         if (event.kind === 'resumed') this.trace?.node(node, 'resume');
@@ -206,6 +209,7 @@ export class ClusterRuntime {
       clusterId: placement.clusterId,
       level: placement.level,
       roster,
+      rules: this.rules,
       router,
       board,
       clients,
@@ -395,7 +399,9 @@ export class ClusterRuntime {
 
   status(): ClusterStatus {
     const clientFaults = this.clients.faults.status();
-    const status = clientFaults.length === 0 ? this.view.status() : { ...this.view.status(), clientFaults };
+    const rules = this.rules.broken;
+    const seen = rules === undefined ? this.view.status() : { ...this.view.status(), rules };
+    const status = clientFaults.length === 0 ? seen : { ...seen, clientFaults };
     const { certificates } = this.#launcher;
     return certificates === null
       ? status

@@ -15,6 +15,7 @@ import type { LaunchNode, RunningNode } from '../supervisor/running-node.ts';
 import type { SleepWatch } from '../supervisor/sleep-watch.ts';
 import type { ClusterTrace } from './cluster-trace.ts';
 import type { Roster } from './roster.ts';
+import type { RuleBoard } from './rule-board.ts';
 import type { RuntimeSpec } from './runtime-protocol.ts';
 
 const CALL_TIMEOUT_MS = 10_000;
@@ -34,6 +35,7 @@ export interface LauncherParts {
   /** Level that the cluster has certainly reached. */
   readonly level: number;
   readonly roster: Roster;
+  readonly rules: Pick<RuleBoard, 'broken'>;
   readonly router: Router;
   readonly board: StatusBoard;
   readonly clients: ClientBoard;
@@ -142,6 +144,7 @@ export class NodeLauncher {
       passedTime: this.#parts.passedTime,
       pace: this.#parts.pace,
       diskFault,
+      rules: this.#parts.rules.broken,
       reportIntervalMs: Math.max(REPORT_INTERVAL_MS, interval),
       ...this.#parts.clients.forNewNode,
     };

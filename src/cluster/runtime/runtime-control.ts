@@ -57,6 +57,7 @@ export class RuntimeControl extends SupervisedControl {
       this.#runtime.roster.update(action.node, { diskFault: action.fault });
       await this.#sendToNode(action);
     },
+    rule: ({ name, isOn }) => this.#runtime.rules.switch(name, isOn),
     damage: ({ node, damage }) => asControlError(damageDisk(this.#runtime, node, damage)),
     revive: ({ node }) => asControlError(reviveNode(this.#runtime, node)),
     request: ({ node, request }) => this.#runtime.ask(node, request),

@@ -34,6 +34,8 @@ export interface RuntimeSpec {
   readonly firstDatabase?: number;
   /** See `ClusterOptions.isThrowaway`. */
   readonly isThrowaway?: boolean;
+  /** Whether `nodeEntry` is the program that can turn rules off. */
+  readonly isBreakable?: boolean;
   readonly memory: MemoryPlan;
   /** URL of the module that runs in each node's thread. */
   readonly nodeEntry: string;

@@ -34,6 +34,8 @@ export interface SupervisorOptions<Process extends SupervisedProcess> {
   readonly now: () => number;
   /** Default: the timers of the machine. */
   readonly schedule?: SetTimer;
+  /** Adds a known cause to the error that has ended a node. */
+  readonly explain?: (error: string, code: string | null) => string;
   /** Called after the node's state has changed. */
   readonly onEvent: (node: number, event: LifecycleEvent) => void;
 }
@@ -235,8 +237,9 @@ export class Supervisor<Process extends SupervisedProcess> {
       this.#change(node, record, 'down', { kind: exit.reason });
       return;
     }
-    const error = exit.error?.message ?? `thread ended with exit code ${exit.exitCode}`;
+    const message = exit.error?.message ?? `thread ended with exit code ${exit.exitCode}`;
     const code = exit.errorCode;
+    const error = this.#options.explain?.(message, code) ?? message;
     record.lastError = error;
     record.lastErrorCode = code;
     const decision = record.history.decide(this.#options.now(), code);

@@ -11,6 +11,7 @@ import type { NodePhase } from '../../store/node/phase.ts';
 import type { FollowerProgress, RaftStatus } from '../../store/node/status/driver-status.ts';
 import type { ClientFault } from '../calls/client-fault.ts';
 import type { LinkFaults } from '../link-faults.ts';
+import type { BrokenRules } from '../raft-rules.ts';
 import type { ClientCall } from './client-call.ts';
 import type { DataLimitStatus } from './data-limit.ts';
 import type { NodeDurations } from './durations.ts';
@@ -232,6 +233,8 @@ export interface ClusterStatus {
   readonly otherClusters?: readonly OtherCluster[];
   /** One entry for each host that has had a bug. Absent if there is none. */
   readonly bugs?: readonly HostBugs[];
+  /** Absent until `rule NAME off` has turned a rule of Raft off. */
+  readonly rules?: BrokenRules;
   readonly nodes: readonly NodeStatus[];
   /** One entry for each pair of nodes, `nodes.length` squared in total: row by row, including the diagonal. */
   readonly links: readonly LinkStatus[];

@@ -3,10 +3,12 @@
  *
  * @module
  */
+
 import { createInterpreter } from '../../cluster/chaos/interpreter.ts';
 import type { WorkloadRunner } from '../../cluster/chaos/language/workload.ts';
 import type { ScriptCluster } from '../../cluster/chaos/script/run-on-cluster.ts';
 import { Machine, type MachineOptions } from '../machine/machine.ts';
+import { RuleSwitch } from '../mutants/rule-switch.ts';
 import type { Plan } from '../plan/plan.ts';
 import { electFirstLeader } from './simulated-script.ts';
 
@@ -46,6 +48,8 @@ export function withSimulatedMachine<Result>(
     status: async () => control.status(),
   };
   const run = async (): Promise<Result> => {
+    using rules = new RuleSwitch();
+    runtime.rules.switchInThread = broken => rules.set(broken);
     try {
       await runtime.start();
       await electFirstLeader(handle, machine);

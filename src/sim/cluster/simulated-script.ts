@@ -3,11 +3,14 @@
  *
  * @module
  */
+
 import { CONFIG_KEYS, fieldOfKey } from '../../base/config/parse-config.ts';
 import { SIMULATED_FIELDS } from '../../base/config/with-settings.ts';
+import { withoutStackTrace } from '../../base/text/bug-text.ts';
 import type { ScriptCluster, ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
 import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
+import { causeOfDamage } from '../../contract/raft-rules.ts';
 import type { ViolationKind } from '../checks/violation.ts';
 import type { Machine } from '../machine/machine.ts';
 
@@ -36,6 +39,13 @@ export function overrulingOf({ notes, failure }: ScriptOutcome, { violation }: M
   return failure?.result.kind === 'failed' && failure.result.code === 'unsupported'
     ? { verdict: 'UNDECIDED', why: 'this script cannot be simulated: run it without --simulated' }
     : null;
+}
+
+/** The script's own checks judge the damage of a rule that is off. The simulator only adds what it has seen. */
+export function consequenceNotes({ consequence, runtime }: Machine): readonly string[] {
+  if (consequence === null) return [];
+  const seen = `${consequence.kind}: ${withoutStackTrace(consequence.message, [])}`;
+  return [`after ${causeOfDamage(runtime.rules.broken)}, the nodes broke an invariant, ${seen}`];
 }
 
 export function ignoredConfigNotes({ config }: ScriptFile): readonly string[] {

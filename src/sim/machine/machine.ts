@@ -15,6 +15,7 @@ import { ClusterRuntime } from '../../cluster/runtime/cluster-runtime.ts';
 import { memoryPlacement } from '../../cluster/runtime/placement.ts';
 import { RuntimeControl } from '../../cluster/runtime/runtime-control.ts';
 import type { LaunchNode } from '../../cluster/supervisor/running-node.ts';
+import { causeOfDamage } from '../../contract/raft-rules.ts';
 import type { EventDetail } from '../../contract/status/event-detail.ts';
 import { NodeError } from '../../store/node/node-error.ts';
 import type { Frame } from '../../store/node/wire/frame.ts';
@@ -74,6 +75,8 @@ export class Machine {
   explains: (node: SimulatedNode, detail: EventDetail) => boolean = () => false;
   /** Passes a frame from its sender to the router. */
   route = (frame: Frame, toRouter: (frame: Frame) => void): void => toRouter(frame);
+  /** The first violation after `rule NAME off` has turned a safety rule off. It is no bug, and does not count as `violation`. */
+  consequence: Violation | null = null;
   #violation: Violation | null = null;
   readonly #bugs = new BugWatch();
   readonly #nodes: SimulatedNode[] = [];
@@ -149,12 +152,17 @@ export class Machine {
   }
 
   fail(kind: ViolationKind, message: string): void {
-    this.#violation = this.violation ?? new Violation(kind, this.time.now(), message);
+    this.#record(new Violation(kind, this.time.now(), message));
   }
 
   readonly failWith = (error: unknown): void => {
-    this.#violation = this.violation ?? asViolation(error, this.time.now());
+    this.#record(asViolation(error, this.time.now()));
   };
+
+  #record(violation: Violation): void {
+    if (causeOfDamage(this.runtime.rules.broken) === null) this.#violation = this.violation ?? violation;
+    else this.consequence ??= violation;
+  }
 
   /** Resolves with null if the node accepts no connection. */
   readonly connect = async (node: number, timeoutMs: number): Promise<ClientConnection | null> => {

@@ -7,7 +7,7 @@
 import { type Disk, DiskError, readWholeFile } from '../../store/storage/disk/disk.ts';
 import { FaultyDisk } from '../../store/storage/disk/faulty-disk.ts';
 import { type CrashPolicy, MemoryDisk } from '../../store/storage/disk/memory-disk.ts';
-import type { NodeStorage } from '../../store/storage/node-storage.ts';
+import { NodeStorage } from '../../store/storage/node-storage.ts';
 import { StorageError } from '../../store/storage/storage-error.ts';
 import type { SimulationCoverage } from '../coverage.ts';
 import type { EventQueue } from '../event-queue.ts';
@@ -97,14 +97,14 @@ export class SimulatedDisk {
 
   /** Tracks the durable commit index. A commit index is not synced by itself, and becomes durable with the next entries. */
   watch(storage: NodeStorage): void {
-    const append = storage.append.bind(storage);
     let written = storage.recovery.hardState?.commit ?? 0;
     this.#storage = storage;
     this.#durableCommit = written;
     storage.append = (entries, hardState, done) => {
       if (hardState !== null) written = hardState.commit;
       const commit = written;
-      append(entries, hardState, error => {
+      // A mutant may replace the method while the node runs.
+      NodeStorage.prototype.append.call(storage, entries, hardState, error => {
         if (error === null && entries.length > 0) this.#durableCommit = commit;
         done(error);
       });

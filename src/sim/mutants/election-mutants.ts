@@ -10,7 +10,7 @@ import { RaftState } from '../../store/raft/state.ts';
 import { Tracker } from '../../store/raft/tracker/tracker.ts';
 import { NONE } from '../../store/raft/types/ids.ts';
 import { NodeStorage } from '../../store/storage/node-storage.ts';
-import { leavesBeforeSync, watchCores } from './core-patches.ts';
+import { leavesBeforeSync } from './core-patches.ts';
 import type { Mutant } from './mutant.ts';
 
 export const ELECTION_MUTANTS: readonly Mutant[] = [
@@ -54,13 +54,12 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     breaks: 'A node forgets its vote when another candidate asks in the same term.',
     source: 'Raft paper 5.2: at most one candidate in a given term, first come, first served',
     install: patches => {
-      const stateOf = watchCores(patches);
       patches.method(
         Raft,
         'step',
         original =>
           function (message) {
-            const state = stateOf(this);
+            const state = this.inspect();
             if (message.type === 'RequestVote' && message.term === this.term && this.role !== 'leader') {
               state.vote = NONE;
               state.leader = NONE;
@@ -178,13 +177,12 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     breaks: 'Every message restarts the election timer, even vote requests of a node that cannot win.',
     source: 'Raft paper, Figure 2, Followers: only AppendEntries of the leader or a granted vote',
     install: patches => {
-      const stateOf = watchCores(patches);
       patches.method(
         Raft,
         'step',
         original =>
           function (message) {
-            if (this.role !== 'leader' && message.from !== this.id) stateOf(this).electionElapsed = 0;
+            if (this.role !== 'leader' && message.from !== this.id) this.inspect().electionElapsed = 0;
             original.call(this, message);
           },
       );

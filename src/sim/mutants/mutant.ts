@@ -71,6 +71,11 @@ export class Patches {
     this.#undo.push(() => Object.defineProperty(prototype, name, original));
   }
 
+  /** Runs `action` when the patches are undone. */
+  onUndo(action: () => void): void {
+    this.#undo.push(action);
+  }
+
   /** A crash under a mutant is no bug of raftkv. */
   installMutant(mutant: Mutant): void {
     this.#undo.push(ignoreBugs());

@@ -3,18 +3,16 @@ import { Raft } from '../../store/raft/raft.ts';
 import { ReadOnly } from '../../store/raft/read-only.ts';
 import { RaftState } from '../../store/raft/state.ts';
 import { NONE } from '../../store/raft/types/ids.ts';
-import { watchCores } from './core-patches.ts';
 import type { Mutant, Patches } from './mutant.ts';
 
 function readWithoutQuorum(patches: Patches): void {
-  const stateOf = watchCores(patches);
   patches.method(
     Raft,
     'readIndex',
     original =>
       function (context) {
         if (this.role !== 'leader') return original.call(this, context);
-        stateOf(this).readStates.push({ index: this.commitIndex, context });
+        this.inspect().readStates.push({ index: this.commitIndex, context });
       },
   );
 }

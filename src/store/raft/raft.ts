@@ -69,7 +69,7 @@ export class Raft {
     this.#state.verify();
   }
 
-  /** Only for the simulator's judge. */
+  /** Only for the simulator's judge and mutants. */
   inspect(): RaftState {
     return this.#state;
   }

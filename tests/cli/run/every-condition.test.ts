@@ -313,6 +313,14 @@ const ROWS: Readonly<Record<Condition['kind'], readonly [Row, ...Row[]]>> = {
   'not-linearizable': [
     { condition: 'not linearizable', trueAfter: STALE_LOAD, falseAfter: LOAD, withoutAnswer: ['UNDECIDED'] },
   ],
+  'write-lost': [
+    {
+      condition: 'acknowledged write lost',
+      trueAfter: ['rule fsync off', 'put a 2', 'kill all', 'revive all'],
+      falseAfter: LOAD,
+      withoutAnswer: ['UNDECIDED'],
+    },
+  ],
   'nothing-lost': [
     {
       condition: 'no acknowledged write lost',

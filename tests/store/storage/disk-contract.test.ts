@@ -4,6 +4,7 @@
  *
  * @module
  */
+
 import { existsSync, linkSync, mkdtempSync, readdirSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,6 +21,7 @@ import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.ts';
 import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.ts';
 import { RealDisk } from '../../../src/store/storage/disk/real-disk.ts';
 import { SharedMemoryDisk } from '../../../src/store/storage/disk/shared-memory-disk.ts';
+import { VolatileDisk } from '../../../src/store/storage/disk/volatile-disk.ts';
 import { fc } from '../../helpers/properties.ts';
 import { codeOf } from './fixture.ts';
 
@@ -57,6 +59,11 @@ const DISKS: Readonly<Record<string, () => Disk>> = {
   'shared memory': () => new SharedMemoryDisk(new Map(), () => {}),
   'shared memory with few addresses': () =>
     new SharedMemoryDisk(new Map(), () => {}, { firstReserveBytes: 1 << 16 }),
+  volatile: () =>
+    new VolatileDisk(
+      onChange => new SharedMemoryDisk(new Map(), onChange, { firstReserveBytes: 1 << 16 }),
+      () => {},
+    ),
   'dry run': () => new DryRunDisk(newDirectory()),
 };
 

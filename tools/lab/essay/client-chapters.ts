@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { RAFT_RULES } from '../../../src/contract/raft-rules.ts';
 import type { RuleChapter } from './chapter.ts';
 import { ANSWERED, attempt, call, elect, inStep, nodeIn, PRICE_IS_5, QUIET } from './story.ts';
 
@@ -15,10 +16,7 @@ export const CLIENT_CHAPTERS: readonly RuleChapter[] = [
       'In the paper, each client numbers its commands and retries them. Here the follower that forwards a command numbers it and retries it.',
     ],
     rule: {
-      title: 'Execute a retry once',
-      text: 'Every command has a serial number. A node skips an entry whose number it has already applied.',
-      without: 'A node applies every copy of a command.',
-      paper: 'section 8',
+      ...RAFT_RULES['execute-once'],
       kept: 'Client C read 1: one sale, counted once.',
     },
     legend: ['committed', 'uncommitted', 'term', 'down', 'cut'],
@@ -56,10 +54,7 @@ export const CLIENT_CHAPTERS: readonly RuleChapter[] = [
       'But we have seen that nobody tells a leader that it was replaced. While it is cut off, its data only gets older.',
     ],
     rule: {
-      title: 'Ask a majority before a read',
-      text: 'Before it answers a read, the leader exchanges heartbeats with a majority, to confirm that it still leads.',
-      without: 'A leader answers reads from its own data at once.',
-      paper: 'section 8',
+      ...RAFT_RULES['read-needs-majority'],
       kept: 'Client A gets no answer from n0, and can ask another node. Nobody read the old price.',
     },
     legend: ['heartbeat', 'committed', 'uncommitted', 'term', 'cut'],

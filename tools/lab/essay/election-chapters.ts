@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { RAFT_RULES } from '../../../src/contract/raft-rules.ts';
 import type { RuleChapter } from './chapter.ts';
 import {
   attempt,
@@ -33,10 +34,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'But the leader may be cut off at that very moment, and the others will carry on without it.',
     ],
     rule: {
-      title: 'Commit with a majority',
-      text: 'The leader commits an entry of its own term when a majority has stored it. Only then does it answer the client.',
-      without: 'The leader commits what it alone has stored.',
-      paper: 'section 5.3',
+      ...RAFT_RULES['commit-needs-majority'],
       kept: 'Client B read 5. Client A still waits, so it knows that its write may not have happened.',
     },
     legend: ['committed', 'uncommitted', 'term', 'cut'],
@@ -73,10 +71,8 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'Two timers can run out at nearly the same time. Then two {candidate:candidates} ask for votes in the same term. Each needs a majority, the two majorities share a node, and everything depends on what this node does.',
     ],
     rule: {
-      title: 'Vote once per term',
+      ...RAFT_RULES['vote-once'],
       text: 'A node votes for at most one candidate in a term, and remembers that candidate in {word!votedFor}.',
-      without: 'A node votes for every candidate that asks.',
-      paper: 'section 5.2',
       kept: 'Term 1 had one leader. Client A read its own 5, and nobody promised client C anything.',
     },
     legend: ['candidate', 'vote', 'committed', 'uncommitted', 'cut'],
@@ -117,10 +113,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'This time the clients draw tickets. `INCR ticket` adds one to a counter and returns it, so no two clients should get the same number.',
     ],
     rule: {
-      title: 'Store the vote',
-      text: 'A node keeps three things on its disk: its log, its current term, and votedFor.',
-      without: 'A node forgets its vote when it crashes.',
-      paper: 'figure 2, persistent state',
+      ...RAFT_RULES['store-vote'],
       kept: 'Term 1 had one leader, and ticket 1 has one owner. Client C still waits.',
     },
     legend: ['candidate', 'vote', 'committed', 'uncommitted', 'down', 'cut'],
@@ -171,10 +164,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'A voter could save this time, and answer while its disk is still working.',
     ],
     rule: {
-      title: 'Sync before voting',
-      text: 'A node answers RequestVote only after fsync has made its vote durable.',
-      without: 'The vote leaves while the disk is still writing it.',
-      paper: 'figure 2, “updated on stable storage before responding to RPCs”',
+      ...RAFT_RULES['sync-before-vote'],
       kept: 'Term 1 had one leader. Client C found no price. That is correct, because client A never got an OK.',
     },
     legend: ['candidate', 'vote', 'committed', 'uncommitted', 'down', 'cut'],
@@ -280,10 +270,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       'But every majority of voters contains a node that has the entry, and this node can say no. {vote:RequestVote} therefore carries the index and the term of the candidate’s last entry, `lastLogIndex` and `lastLogTerm`.',
     ],
     rule: {
-      title: 'Refuse candidates that are behind',
-      text: 'A node votes only for a candidate whose log is at least as up-to-date as its own: the last entry has a later term, or it has the same term and the log is at least as long.',
-      without: 'A voter ignores the length of the candidate’s log.',
-      paper: 'section 5.4.1',
+      ...RAFT_RULES['vote-for-newer-log'],
       kept: 'Client B read 9. The acknowledged write survived the crash of its leader.',
     },
     legend: ['candidate', 'vote', 'committed', 'uncommitted', 'term', 'down', 'cut'],

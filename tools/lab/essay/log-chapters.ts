@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { RAFT_RULES } from '../../../src/contract/raft-rules.ts';
 import type { RuleChapter } from './chapter.ts';
 import { attempt, call, elect, inStep, leads, nodeIn, onItsWay, PRICE_IS_5, QUIET } from './story.ts';
 
@@ -15,10 +16,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'The count is only as good as each confirmation. A follower that confirms from memory is faster, until its power fails.',
     ],
     rule: {
-      title: 'Sync before confirming',
-      text: 'A follower answers AppendEntries only after fsync has made the entries durable.',
-      without: 'A follower confirms entries while the disk is still writing them.',
-      paper: 'figure 2, persistent state',
+      ...RAFT_RULES['sync-before-ack'],
       kept: 'Client B read 5. Client A lost its connection without an OK, so it knows that its write may not have happened.',
     },
     legend: ['match', 'committed', 'uncommitted', 'term', 'down', 'cut'],
@@ -55,10 +53,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'To see a follower’s data, we let a client talk to one. In the paper, a follower sends such a client to the leader. Here it {word!forwards} the command instead, and answers when it has applied the entry itself.',
     ],
     rule: {
-      title: 'Apply only committed entries',
-      text: 'A node applies entries only up to its commitIndex, which a follower learns from the leader.',
-      without: 'A follower applies each entry when it arrives.',
-      paper: 'sections 5.3 and 5.4.3',
+      ...RAFT_RULES['apply-after-commit'],
       kept: 'Client C read 5. Client B still waits, and no node has applied its write.',
     },
     legend: ['committed', 'uncommitted', 'term', 'cut'],
@@ -137,10 +132,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'But the network can delay a message, and let newer ones overtake it. An old message carries fewer entries than the follower has confirmed since.',
     ],
     rule: {
-      title: 'Delete only conflicting entries',
-      text: 'A follower deletes entries only from the first one that conflicts with a new entry: same index, different term.',
-      without: 'A follower deletes every entry after the last one in an AppendEntries.',
-      paper: 'figure 2, AppendEntries, step 3',
+      ...RAFT_RULES['truncate-on-conflict'],
       kept: 'Client A read 9, the last acknowledged write.',
     },
     legend: ['append', 'committed', 'uncommitted', 'term', 'down', 'cut'],
@@ -190,10 +182,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       'But voters compare the term of the last entry first. A node whose entry at that index has a later term can still win an election, and will then replace all copies. This is figure 8 of the paper, with three nodes in place of five. Each AppendEntries carries one entry here.',
     ],
     rule: {
-      title: 'Count only entries of the current term',
-      text: 'A leader commits by counting copies only for entries of its own term. All earlier entries are committed together with such an entry.',
-      without: 'A leader commits every entry that a majority has.',
-      paper: 'section 5.4.2, figure 8',
+      ...RAFT_RULES['commit-own-term'],
       kept: 'Client C read 5. The entry was on a majority and was still replaced, but client A never got an OK for it.',
     },
     legend: ['match', 'committed', 'uncommitted', 'term', 'down', 'cut'],

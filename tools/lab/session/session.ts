@@ -20,6 +20,7 @@ import type { NextRound, VirtualTime } from '../../../src/sim/machine/virtual-ti
 import { Patches } from '../../../src/sim/mutants/mutant.ts';
 import { installPaperRaft } from '../../../src/sim/paper-raft.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
+import { Inbound } from '../../../src/store/node/loop/inbound.ts';
 import type { TraceEvent } from '../../../src/store/node/trace/trace.ts';
 import type { Facts } from '../essay/story.ts';
 import { exerciseOf } from '../exercises/exercises.ts';
@@ -111,7 +112,11 @@ export class LabSession {
     const file = experiment.script === null ? null : readScriptText(experiment.script, experiment.nodes);
     const mutant = mutantOf(experiment);
     if (story !== null) installPaperRaft(this.#patches, story.setting);
-    if (mutant) this.#patches.installMutant(mutant);
+    if (mutant) {
+      this.#patches.installMutant(mutant);
+      // The page shows what clients suffer without the rule. A node that stops itself would hide that.
+      this.#patches.method(Inbound, 'checkHistory', () => () => {});
+    }
     const plan =
       file === null
         ? planOf(experiment, story?.setting ?? null)

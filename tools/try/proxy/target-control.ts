@@ -24,6 +24,7 @@ const REFUSED: AllPerformers<'kill' | 'revive' | 'kv'> = {
   clock: () => refuse('takes the clock of its machine'),
   damage: () => refuse('writes to its own disk'),
   disk: () => refuse('writes to its own disk'),
+  rule: () => refuse('has no rules of Raft'),
   matrix: noLinks,
   link: noLinks,
   filter: noLinks,

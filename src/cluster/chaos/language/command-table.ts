@@ -15,6 +15,7 @@ import { LEASE_COMMANDS } from './commands/lease.ts';
 import { LINK_COMMANDS } from './commands/links.ts';
 import { MATRIX_COMMANDS } from './commands/matrix.ts';
 import { NODE_COMMANDS } from './commands/nodes.ts';
+import { RULE_COMMANDS } from './commands/rules.ts';
 import { SESSION_COMMANDS } from './commands/session.ts';
 import { SHAPE_COMMANDS } from './commands/shapes.ts';
 import { TIME_COMMANDS } from './commands/time.ts';
@@ -27,6 +28,7 @@ export const COMMANDS = {
   ...LINK_COMMANDS,
   ...SHAPE_COMMANDS,
   ...NODE_COMMANDS,
+  ...RULE_COMMANDS,
   ...TIME_COMMANDS,
   ...CLIENT_COMMANDS,
   ...CLUSTER_COMMANDS,
@@ -107,7 +109,7 @@ export function needsRunningTime(action: PlainAction): boolean {
   if (action.kind === 'expect')
     return (
       action.limit === null &&
-      ['available', 'unavailable', 'value', 'nothing-lost'].includes(action.condition.kind)
+      ['available', 'unavailable', 'value', 'nothing-lost', 'write-lost'].includes(action.condition.kind)
     );
   const isCall = rowOf(action).group === 'KV' && !opensCall(action);
   return isCall || ['transfer', 'add', 'remove', 'hosts'].includes(action.kind);

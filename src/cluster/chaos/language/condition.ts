@@ -89,7 +89,7 @@ export type Condition =
       readonly negated: boolean;
     }
   /** Verdicts over all calls of the workload and of the script. */
-  | { readonly kind: 'linearizable' | 'not-linearizable' | 'nothing-lost' }
+  | { readonly kind: 'linearizable' | 'not-linearizable' | 'nothing-lost' | 'write-lost' }
   /** `available`: a write that is sent now is acknowledged within the request timeout, by any node unless `via` names one. */
   | { readonly kind: 'available' | 'unavailable'; readonly via: NodePick | null }
   /** `value` is null if the key is expected to be missing. */
@@ -108,7 +108,7 @@ const EXPECTED_CONDITION =
 
 /** Returns whether the condition judges the whole history. Such a condition is checked once instead of polled. */
 export const isOfHistory = ({ kind }: Condition): boolean =>
-  kind === 'linearizable' || kind === 'not-linearizable' || kind === 'nothing-lost';
+  kind === 'linearizable' || kind === 'not-linearizable' || kind === 'nothing-lost' || kind === 'write-lost';
 
 /** Returns whether the condition says that something has not arrived. Such a condition also holds while that thing is on its way. */
 export function isOfAbsence(condition: Condition): boolean {
@@ -127,6 +127,11 @@ export const readExpectation = (reader: ArgumentReader): Condition => {
   if (reader.keyword('not')) {
     reader.expectKeyword('linearizable');
     return { kind: 'not-linearizable' };
+  }
+  if (reader.keyword('acknowledged')) {
+    reader.expectKeyword('write');
+    reader.expectKeyword('lost');
+    return { kind: 'write-lost' };
   }
   if (!reader.peekIs('no')) return readCondition(reader);
   reader.expectKeyword('no');
@@ -297,6 +302,8 @@ export const printCondition = (condition: Condition): string => {
       return 'not linearizable';
     case 'nothing-lost':
       return 'no acknowledged write lost';
+    case 'write-lost':
+      return 'acknowledged write lost';
     case 'leader-is':
       return `leader is ${not(condition.negated)}${printPick(condition.node)}`;
     case 'node-is':

@@ -6,6 +6,7 @@
 
 import { CALL_EVENTS, ERROR_CODES } from '../../../contract/calls/client-fault.ts';
 import { FAULT_KINDS } from '../../../contract/faults/fault-kinds.ts';
+import { RULE_NAMES } from '../../../contract/raft-rules.ts';
 import { REDIS_COMMANDS } from '../../control/clients/redis-commands.ts';
 import { MESSAGE_TYPES } from '../../router/message-language.ts';
 import { COMMAND_NAMES } from './command-table.ts';
@@ -183,6 +184,8 @@ const wordsOf = (parameter: string, context: FormContext): readonly string[] => 
       return context.messages ?? MESSAGE_TYPES;
     case 'STATE':
       return [...ROLE_WORDS, ...STATE_WORDS];
+    case 'RULE':
+      return RULE_NAMES;
     case 'FATE':
       return FATE_WORDS;
     case 'FAULTS':

@@ -13,7 +13,7 @@ import {
   formHelpOf,
   isCommandName,
 } from './command-table.ts';
-import { COMMAND_GROUPS } from './commands/command-row.ts';
+import { COMMAND_GROUPS, type CommandSpec } from './commands/command-row.ts';
 
 const LINE_WIDTH = 76;
 const USAGE_WIDTH = 24;
@@ -45,6 +45,7 @@ export const helpText = (own: Partial<Record<CommandName, FormHelp>> = {}): stri
 /** Returns the help of one command with all its forms and examples, or null if the command does not exist. */
 export const helpOf = (name: string): string | null => {
   if (!isCommandName(name)) return null;
-  const examples = COMMANDS[name].examples.map(example => `  ${example}`);
+  const { examples: lines, details }: CommandSpec = COMMANDS[name];
+  const examples = [...lines.map(example => `  ${example}`), ...(details?.() ?? [])];
   return ['usage:', ...formHelpOf(name).flatMap(entryLines), 'for example:', ...examples].join('\n');
 };

@@ -4,11 +4,9 @@
  * @module
  */
 
+import { RAFT_RULES, RULE_NAMES } from '../../../contract/raft-rules.ts';
 import { COMMAND_NAMES, COMMANDS, type CommandName, formHelpOf, usageOf } from './command-table.ts';
 import { COMMAND_GROUPS } from './commands/command-row.ts';
-
-const MANUAL_BEGIN = '<!-- commands: begin (generated) -->';
-const MANUAL_END = '<!-- commands: end -->';
 
 const code = (text: string): string => `\`${text}\``;
 
@@ -18,7 +16,7 @@ const CLIENTS_ROW =
 
 /** A usage that needs no example, because its arguments are only literal words, conditions, keys, values, files, numbers or nodes. */
 const PLAIN_USAGE =
-  /^\w+(?: (?:[a-z]+|\[?(?:CONDITION|KEY|VALUE|OLD|NEW|PREFIX|FILE|TEXT|COMMAND|HOST|FROM|TO|P|N|NODES?|on\|off)\]?))*$/;
+  /^\w+(?: (?:[a-z]+|\[?(?:CONDITION|KEY|VALUE|OLD|NEW|PREFIX|FILE|TEXT|COMMAND|HOST|RULE|FROM|TO|P|N|NODES?|on\|off)\]?))*$/;
 
 /** Returns a line for each form of a command. The first line has an example, unless its form says enough. */
 function manualRows(name: CommandName): readonly string[] {
@@ -38,11 +36,22 @@ const manualTables = (): string =>
     return `### ${group}\n\n${rows.join('\n')}`;
   }).join('\n\n');
 
-/** Returns the manual with current tables between its two markers. @throws Error if a marker is missing */
-export const withCurrentTables = (manual: string): string => {
-  const begin = manual.indexOf(MANUAL_BEGIN);
-  const end = manual.indexOf(MANUAL_END);
+function ruleTable(): string {
+  const rows = RULE_NAMES.map(name => {
+    const { title, paper } = RAFT_RULES[name];
+    return `| [${code(name)}](../../examples/rules/${name}.chaos) | ${title} | ${paper.replace(/, “.*/, '')} |`;
+  });
+  return ['| name and script | rule | Raft paper |', '|---|---|---|', ...rows].join('\n');
+}
+
+function withPart(manual: string, name: string, text: string): string {
+  const mark = `<!-- ${name}: begin (generated) -->`;
+  const begin = manual.indexOf(mark);
+  const end = manual.indexOf(`<!-- ${name}: end -->`);
   if (begin < 0 || end < begin) throw new Error('the manual has lost its marks');
-  const before = manual.slice(0, begin + MANUAL_BEGIN.length);
-  return `${before}\n\n${manualTables()}\n\n${manual.slice(end)}`;
-};
+  return `${manual.slice(0, begin + mark.length)}\n\n${text}\n\n${manual.slice(end)}`;
+}
+
+/** Returns the manual with current tables between their markers. @throws Error if a marker is missing */
+export const withCurrentTables = (manual: string): string =>
+  withPart(withPart(manual, 'commands', manualTables()), 'rules', ruleTable());

@@ -10,6 +10,7 @@ import { plainCount } from '../../../base/text/count.ts';
 import { excerpt } from '../../../base/text/found.ts';
 import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.ts';
 import { isPassable } from '../../../contract/link-faults.ts';
+import { brokenRulesText } from '../../../contract/raft-rules.ts';
 import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.ts';
 import { replyHeading } from '../open-calls.ts';
 import { roleOf } from '../status-text.ts';
@@ -171,6 +172,7 @@ function clusterLines(status: ClusterStatus): readonly string[] {
     ...(notInTable.length === 0
       ? []
       : [`still active: ${shown(linesOf(notInTable, nodes.length).join('; '))}`]),
+    ...(status.rules === undefined ? [] : [brokenRulesText(status.rules)]),
   ];
 }
 

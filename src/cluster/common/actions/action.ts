@@ -9,6 +9,7 @@
 
 import type { RecordedReply } from '../../../contract/calls/recorded-reply.ts';
 import type { LinkFaults, MessageName } from '../../../contract/link-faults.ts';
+import type { RuleName } from '../../../contract/raft-rules.ts';
 import type { HostList } from '../../../store/kv/host-list.ts';
 import type { ControlRequest } from '../../../store/node/control.ts';
 import type { Followed } from './followed.ts';
@@ -129,6 +130,8 @@ export interface Actions {
   readonly disk: Does<OnNode & { readonly fault: DiskFault }>;
   /** Only for a disk in memory. A running node restarts, and finds the damage. */
   readonly damage: Does<OnNode & { readonly damage: DiskDamage }>;
+  /** Turns a rule of Raft off or on in all nodes. */
+  readonly rule: Does<{ readonly name: RuleName; readonly isOn: boolean }>;
   /** A request that concerns only this node. The result is the index of its last log entry at that moment. */
   readonly request: Does<
     OnNode & {

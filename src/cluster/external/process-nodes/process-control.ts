@@ -31,6 +31,7 @@ export abstract class ProcessControl extends SupervisedControl {
       step: () => refuse(`${program} takes its time from the machine: it cannot be slowed down`),
       follow: () => refuse(`${program} takes its time from the machine: it cannot be slowed down`),
       damage: () => refuse(`${program} writes to real files, which no fault may destroy`),
+      rule: () => refuse(`${program} has no switch for its rules: only the built-in nodes have one`),
       disk: () => refuse(`${program} writes to real files: its disk cannot be made to fail from here`),
     });
     this.#router = cluster.router;
@@ -62,4 +63,5 @@ export abstract class ProcessControl extends SupervisedControl {
 }
 
 /** The actions that `ProcessControl` performs or refuses for all nodes that are processes. */
-export type ProcessAction = SupervisedAction | 'clock' | 'speed' | 'step' | 'follow' | 'disk' | 'damage';
+export type ProcessAction =
+  SupervisedAction | 'clock' | 'speed' | 'step' | 'follow' | 'disk' | 'rule' | 'damage';

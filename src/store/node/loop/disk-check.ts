@@ -30,12 +30,12 @@ export function checkHeartbeat({ raft, storage }: Parts, { term, commit }: Heart
 
 /**
  * A leader has all committed entries, unless a node has voted for it after an undetected loss. This node may then have the only copy of
- * acknowledged writes, so it must not be rebuilt.
+ * acknowledged writes, so it must not be rebuilt. If it went on, it would never catch up, and would flood the leader with replies.
  * @throws NodeError `history-differs`
  */
 export function checkHistory({ raft, storage }: Parts, message: AppendEntries): void {
   const { prevLogIndex, prevLogTerm, entries } = message;
-  if (!storage.mayRevert || message.term < raft.term || prevLogIndex > raft.commitIndex) return;
+  if (message.term < raft.term || prevLogIndex > raft.commitIndex) return;
   const index = Math.min(raft.commitIndex, prevLogIndex + entries.length);
   const term = index === prevLogIndex ? prevLogTerm : (entries[index - prevLogIndex - 1]?.term ?? 0);
   const own = raft.termAt(index);
@@ -43,7 +43,9 @@ export function checkHistory({ raft, storage }: Parts, message: AppendEntries): 
   if (own === undefined ? term <= (raft.termAt(raft.commitIndex) ?? term) : term === own) return;
   throw new NodeError(
     'history-differs',
-    `the leader lacks the committed entry ${index}, so another disk has lost data. ` +
-      'This node may have the only copy of acknowledged writes: save them with raftkv backup --data',
+    storage.mayRevert
+      ? `the leader lacks the committed entry ${index}, so another disk has lost data. ` +
+          'This node may have the only copy of acknowledged writes: save them with raftkv backup --data'
+      : `the leader's log contradicts the committed entry ${index} of this node`,
   );
 }

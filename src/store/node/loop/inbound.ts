@@ -5,6 +5,7 @@
  */
 
 import { NONE, type RaftId } from '../../raft/types/ids.ts';
+import type { AppendEntries } from '../../raft/types/message.ts';
 import { ownReading } from '../clock/query-stamps.ts';
 import { keysMsOf } from '../environment.ts';
 import { NodeError } from '../node-error.ts';
@@ -87,6 +88,11 @@ export class Inbound {
     this.dropped += dropped;
   }
 
+  /** A method, so that the lab can replace it. @throws NodeError `history-differs` */
+  checkHistory(message: AppendEntries): void {
+    checkHistory(this.#parts, message);
+  }
+
   #granted({ type, from, term }: NodeMessage): void {
     const { raft, environment } = this.#parts;
     if (type === 'RequestVoteReply' && raft.role === 'candidate' && term === raft.term)
@@ -154,7 +160,7 @@ export class Inbound {
         if (!raft.configuration.voters.includes(raft.id)) this.#hintCommit(message.from);
         return;
       case 'AppendEntries':
-        checkHistory(this.#parts, message);
+        this.checkHistory(message);
         // Drops the message; the leader retries. Otherwise the work that waits for the disk could grow without limit.
         if (message.entries.length > 0 && !pipeline.admit(message.entries)) return;
         repairs.hear(message);

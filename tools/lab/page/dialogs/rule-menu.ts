@@ -47,10 +47,10 @@ export function showOtherRules(rules: readonly OtherRule[], choose: (name: strin
 
 function sectionOf(
   title: string,
-  rules: readonly Pick<Rule, 'name' | 'rule' | 'without'>[],
+  rules: readonly (Pick<Rule, 'name' | 'rule' | 'without'> & Partial<Pick<Rule, 'command'>>)[],
   choose: (name: string) => void,
 ): HTMLElement {
-  const choices = rules.map(({ name, rule, without }) => {
+  const choices = rules.map(({ name, rule, without, command }) => {
     const short = chapterNamed(name)?.rule?.title;
     const button = html(
       'button',
@@ -58,6 +58,7 @@ function sectionOf(
       html('b', {}, short ?? rule),
       ...(short === undefined ? [] : [html('span', {}, rule)]),
       html('span', {}, `Turned off: ${without}`),
+      ...(command === undefined ? [] : [html('span', {}, 'In a script: ', html('code', {}, command))]),
     );
     button.addEventListener('click', () => {
       window.close();

@@ -51,6 +51,8 @@ export interface CommandSpec {
   readonly forms: Readonly<Record<string, string>>;
   /** Complete example lines, all valid. */
   readonly examples: readonly string[];
+  /** Further lines for the help of this command. */
+  readonly details?: () => readonly string[];
   readonly change: Change;
   /** Parses the arguments after the command name. The caller checks that no arguments are left. */
   readonly parse: (reader: ArgumentReader) => Parsed;

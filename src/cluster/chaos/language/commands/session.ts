@@ -263,6 +263,7 @@ export const SESSION_COMMANDS = {
       linearizable: 'Fails unless the recorded calls fit a single server.',
       'not linearizable': 'Fails if the recorded calls fit a single server.',
       'no acknowledged write lost': 'Fails if the store has lost an acknowledged write.',
+      'acknowledged write lost': 'Fails unless the store has lost one.',
     },
     examples: [
       'expect converged within 5s',

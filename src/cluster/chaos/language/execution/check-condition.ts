@@ -87,8 +87,10 @@ export const checkCondition = async (
     case 'linearizable':
     case 'nothing-lost':
       return checkHistory(condition.kind, context, caller);
-    case 'not-linearizable': {
-      const opposite = await checkCondition({ kind: 'linearizable' }, context, caller);
+    case 'not-linearizable':
+    case 'write-lost': {
+      const question = condition.kind === 'write-lost' ? 'nothing-lost' : 'linearizable';
+      const opposite = await checkHistory(question, context, caller);
       return opposite.isUndecided === true ? opposite : { holds: !opposite.holds, seen: opposite.seen };
     }
     case 'reply':

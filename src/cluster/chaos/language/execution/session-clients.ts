@@ -27,6 +27,8 @@ export interface Caller {
    */
   readonly role: 'client' | 'operator';
   readonly clients: SessionClients;
+  /** Whether the line comes from the program that has started the cluster, and not over a port. A sender cannot choose this. */
+  readonly isLocal: boolean;
   /** Whether the line belongs to a script, whose history has no earlier calls. */
   readonly isScript: boolean;
   /** A line that goes on injecting faults stops at the first of these. */
