@@ -64,6 +64,7 @@ const PICTURES: Record<LinkFaultName, readonly Shown[]> &
     ['clients refuse connections', /client fault \d+: refuse connections/],
     ['clients hold 2nd get until 1st set', /client fault \d+: hold/],
   ],
+  rule: 'this cluster refuses it; rules.test.ts has its pictures',
   restart: 'the node runs again when the command ends',
   timeout: 'it only starts an election',
   reset: 'it repairs',

@@ -5,6 +5,7 @@
  */
 
 import { clockTime, compact, duration, milliseconds } from '../../src/base/display/format.ts';
+import { isSafetyRule } from '../../src/contract/raft-rules.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import { justElected } from '../../src/explain/texts/voting.ts';
 import { type WriteBlock, writeBlockOf } from '../../src/explain/texts/write-block.ts';
@@ -91,6 +92,17 @@ function leaderPart({ theme }: View, status: ClusterStatus, since: string): Row 
     : [span(`n${winner} just elected`, 'leader')];
 }
 
+/** Each rule is a part of its own, so that a narrow header names as many as fit. */
+function ruleParts({ rules }: ClusterStatus): readonly Row[] {
+  if (rules === undefined) return [];
+  const { off, everOff } = rules;
+  if (off.length === 0) return everOff.some(isSafetyRule) ? [[span('a rule was off', 'warning')]] : [];
+  const label = off.length === 1 ? 'OFF' : `${off.length} OFF`;
+  return off
+    .toReversed()
+    .map((name, at) => [inverse(at === 0 ? ` ${label}: ${name} ` : ` ${name} `, 'warning')]);
+}
+
 function raftParts(view: View, status: ClusterStatus): readonly Row[] {
   const { state } = view;
   const since = duration(runningMsSince(state, state.leaderSinceMs));
@@ -111,12 +123,14 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
     status.leader === null ? [] : [span(`leader for ${since}`, 'dim')],
     live(`seed ${status.seed}`, 'dim'),
   ];
+  const up = upPart(status, block);
+  const readOnly = state.facts.isReadOnly ? [span('read only', 'accent')] : [];
+  const usual = [...(block?.kind === 'no-quorum' ? [leader, up, term] : [term, leader, up]), readOnly];
+  const rules = ruleParts(status);
+  const isWrong = state.check?.verdict === 'not-linearizable';
   return [
-    ...(block?.kind === 'no-quorum'
-      ? [leader, upPart(status, block), term]
-      : [term, leader, upPart(status, block)]),
-    state.facts.isReadOnly ? [span('read only', 'accent')] : [],
-    verdict(view),
+    ...rules,
+    ...(rules.length > 0 && isWrong ? [verdict(view), ...usual] : [...usual, verdict(view)]),
     block === null && !standsStill(status) ? [span('writable', 'good')] : [],
     status.nodes.some(node => node.timerLagMs !== undefined) ? [span('CPU starved', 'warning')] : [],
     ...(isOverview(state) ? [rate, [span(state.facts.store, 'dim')]] : figures),

@@ -29,7 +29,7 @@ async function writeInCluster(program: string, startsBundles?: string): Promise<
 
 test('from the source, a breakpoint in the Raft core fires in a node, and no thread loads a bundle', async () => {
   const seen = await writeInCluster('tui/main.ts');
-  assert.match(seen, 'loaded workers/node.ts');
+  assert.match(seen, 'loaded workers/breakable-node.ts');
   assert.match(seen, 'paused in stepMessage');
   assert.match(seen, /the message is [A-Z]\w+/);
   assert.not.match(seen, BUNDLE);
@@ -37,7 +37,7 @@ test('from the source, a breakpoint in the Raft core fires in a node, and no thr
 
 test('the threads of the built program load bundles, and so do those of a test', async () => {
   for (const seen of [await writeInCluster('dist/tui/main.js'), await writeInCluster('tui/main.ts', '1')]) {
-    assert.match(seen, 'loaded dist/threads/node.cjs');
+    assert.match(seen, 'loaded dist/threads/breakable-node.cjs');
     assert.not.match(seen, /loaded workers|paused/);
   }
 });
