@@ -228,7 +228,7 @@ class LineInterpreter implements Interpreter {
   /** Records a line whose command `raftkv client` has sent to a node. */
   #recordSent(action: Action): void {
     const args = redisWordsOf(withoutTry(action));
-    const record = this.recorder.begin(action);
+    const record = this.recorder.begin(action, undefined, null);
     if (args !== null) this.recorder.claim(args);
     // A blocking pop may come before the push that has served it, so the script must not wait for its reply.
     if (args !== null && !opensCall(action)) {
@@ -315,6 +315,8 @@ class LineInterpreter implements Interpreter {
     caller.record = this.recorder.begin(
       meant,
       meant !== action || (isData && line.includes('$')) ? undefined : line,
+      // A script of an attached terminal UI has an owner of its own.
+      caller.session ?? (source === 'tui' ? undefined : null),
     );
     const isOverGateway = owner.kind !== 'local';
     const report = new LineReport(control, action, isOverGateway ? 'gateway' : source, caller.context);

@@ -18,6 +18,13 @@ export interface DraftLine {
   readonly hasFailed?: true;
   /** Set if the line may read keys that no line of the draft writes. */
   readonly readsOtherKeys?: true;
+  /**
+   * Set if the recorder has read what the line expects, so that the user has not seen it. A script gets the line only if the simulator
+   * reproduces it. Otherwise a comment has these words, such as `the value of city`.
+   */
+  readonly unseen?: string;
+  /** Set for a read that only the `unseen` lines after it need. */
+  readonly isFinalRead?: true;
   /** The keys on whose values the line depends. */
   readonly keys?: readonly string[];
   /** Set for a command that only checks a condition, such as `wait until`. */
@@ -50,6 +57,8 @@ export interface Draft {
   readonly atFullSpeed?: readonly DraftLine[];
   /** The keys of database 0 that the session has written, in the order of their last writes. */
   readonly written: readonly WrittenKey[];
+  /** The keys that other users of the command language have written. The lines lack their commands. */
+  readonly sharedKeys: ReadonlySet<string>;
   /** Whether the store had keys before the session. */
   readonly hadKeys: boolean;
   /** The end of the session that is missing, because the record has a limit. */

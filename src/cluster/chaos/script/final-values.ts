@@ -78,16 +78,18 @@ async function linesOf(written: WrittenKey, { copyAt, read }: FinalReader): Prom
   const size = type === 'none' ? 0 : Number(await first(SIZE_COMMANDS[type] ?? 'exists'));
   const leftMs = Number((await first('pttl')) ?? -1);
   const soon = leftMs >= 0 && leftMs < MIN_TTL_MS ? 'expires soon' : null;
-  const expectation = (text: string, doubt = soon): DraftLine => ({
+  const expectation = (text: string, doubt = soon, part = 'value'): DraftLine => ({
     text: `expect ${text}`,
     role: 'reply',
+    unseen: `the ${part} of ${quoteBytes(key)}`,
     ...(doubt !== null && { doubt }),
   });
   const call = (...args: readonly string[]): DraftLine => ({
     text: words(copyAt === null ? '' : READER, ...args.map(quoteBytes)),
     role: 'command',
+    isFinalRead: true,
   });
-  const ttl = leftMs < MIN_TTL_MS ? [] : [call('ttl', key), expectation('reply > 0')];
+  const ttl = leftMs < MIN_TTL_MS ? [] : [call('ttl', key), expectation('reply > 0', null, 'TTL')];
   if (type === 'none' || (type === 'string' && size <= MAX_BYTES)) {
     const reply = await read(['get', key]);
     if (reply === null || !isWholeReply(reply)) return null;

@@ -5,6 +5,7 @@
  */
 
 import { messageOf } from '../../../base/text/errors.ts';
+import { UNNAMED_KEYS } from '../../../contract/calls/touched-keys.ts';
 import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { KvResult } from '../../common/actions/action.ts';
 import { ControlError } from '../../common/rpc/control-error.ts';
@@ -71,7 +72,12 @@ const withoutKeys = (lines: readonly DraftLine[], { keys }: OtherWrites): readon
 
 /** Without the check of the history, a script would expect a stale reply, and pass. */
 export async function withEnding(draft: Draft, { isViolated, reader, otherWrites }: Ending): Promise<Draft> {
-  const others = await otherWrites(draft.lines.flatMap(({ keys = [] }) => keys));
+  const used = new Set(draft.lines.flatMap(({ keys = [] }) => keys));
+  const unrecorded = await otherWrites([...used]);
+  const others: OtherWrites = {
+    keys: [...new Set(unrecorded.keys).union(used.intersection(draft.sharedKeys))],
+    hasMore: unrecorded.hasMore || draft.sharedKeys.has(UNNAMED_KEYS),
+  };
   const has = (text: string): boolean => draft.lines.some(line => line.text === text);
   const last = draft.lines.findLast(({ text }) => !text.startsWith('wait '))?.text;
   const isChecked = last === LINEARIZABLE || has('expect not linearizable');

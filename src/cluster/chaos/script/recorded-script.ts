@@ -19,8 +19,8 @@ const UNTRIED: LineTrial = { failed: 0, undecided: 0 };
 
 const OMITTED: Written = { lines: [], outcome: 'command' };
 
-const comment = ({ text }: DraftLine, reason: string): Written => ({
-  lines: [`# ${reason}: ${text}`],
+const comment = ({ text, unseen }: DraftLine, reason: string): Written => ({
+  lines: [`# ${reason}: ${unseen ?? text}`],
   outcome: 'comment',
 });
 
@@ -65,6 +65,21 @@ function written(line: DraftLine, trial: LineTrial, runs: number): Written {
   return { lines: [`${mayFail ? 'try ' : ''}${line.text}`], outcome: 'command' };
 }
 
+/** Omits each final read that no expectation follows, because even its command shows the type of a key. Names each unchecked value once. */
+function withoutIdleReads(lines: readonly DraftLine[], all: readonly Written[]): readonly Written[] {
+  const isUsed = (at: number): boolean =>
+    lines[at]?.text.startsWith('expect reply') === true && (all[at]?.outcome === 'holds' || isUsed(at + 1));
+  const named = new Set<string>();
+  return all.map((one, at) => {
+    const { isFinalRead, unseen } = lines[at] ?? {};
+    if (isFinalRead) return isUsed(at + 1) ? one : OMITTED;
+    if (unseen === undefined || one.outcome !== 'comment') return one;
+    if (named.has(unseen)) return OMITTED;
+    named.add(unseen);
+    return one;
+  });
+}
+
 /** @param trial the simulated runs, or why there are none */
 export function recordingOf(path: string, draft: Draft, trial: Trial | string): Recording {
   const {
@@ -72,8 +87,10 @@ export function recordingOf(path: string, draft: Draft, trial: Trial | string): 
     lines: trials,
     isAtFullSpeed,
   }: Trial = typeof trial === 'string' ? { runs: 0, lines: [] } : trial;
-  const all = ((isAtFullSpeed && draft.atFullSpeed) || draft.lines).map((line, at) =>
-    written(line, trials[at] ?? UNTRIED, runs),
+  const drafted = (isAtFullSpeed && draft.atFullSpeed) || draft.lines;
+  const all = withoutIdleReads(
+    drafted,
+    drafted.map((line, at) => written(line, trials[at] ?? UNTRIED, runs)),
   );
   const number = (outcome: Outcome): number => all.filter(one => one.outcome === outcome).length;
   const limits = [

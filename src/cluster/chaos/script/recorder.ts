@@ -43,6 +43,8 @@ interface Take {
   readonly start: Situation;
   readonly hadKeys: boolean;
   readonly commands: RanCommand[];
+  /** The keys that the commands of other users have written. A session does not get these commands. */
+  readonly sharedKeys: Set<string>;
   characters: number;
   missing: Draft['missing'];
 }
@@ -153,10 +155,16 @@ export class Recorder {
    * Call this before a command runs. Returns null if the command is not recorded.
    *
    * @param typed the line, if it means the same in a script
+   * @param sender the session of the user who has sent the command; null: that user has none; absent: the command belongs to all
    */
-  begin(action: Action, typed?: string): CommandRecord | null {
+  begin(action: Action, typed?: string, sender?: string | null): CommandRecord | null {
     if ((this.#recording === null && this.#sessions.size === 0) || !isRecorded(action)) return null;
-    const takes = this.#takesWithRoom();
+    const all = this.#takesWithRoom();
+    const isPrivate = sender !== undefined && hasValues(action);
+    const others = [...this.#sessions].flatMap(([name, takes]) =>
+      isPrivate && name !== sender ? takes : [],
+    );
+    const takes = all.filter(take => !others.includes(take));
     const command: RanCommand = { action, typed, start: this.#situation(), end: null, call: null };
     const count = (text: string): void => {
       for (const take of takes) take.characters += text.length;
@@ -167,6 +175,9 @@ export class Recorder {
       called: call => {
         command.call = { ...callReplyOf(call), end: this.#situation() };
         count(command.call.test ?? '');
+        const { written } = keysTouchedBy(call.args);
+        for (const { sharedKeys } of others)
+          for (const key of written) sharedKeys.add(sharedKeys.size < MAX_OWN_KEYS ? key : UNNAMED_KEYS);
       },
       ended: result => {
         // A reply may have megabytes.
@@ -220,6 +231,7 @@ export class Recorder {
       start: this.#situation(),
       hadKeys,
       commands: [],
+      sharedKeys: new Set(),
       characters: 0,
       missing: null,
     };
@@ -233,6 +245,7 @@ export class Recorder {
       seed,
       hadKeys,
       missing,
+      sharedKeys: take.sharedKeys,
       ...draftOf({ ...take, end: this.#situation(), chosen, anyMessage, config }),
     };
   }
@@ -253,6 +266,12 @@ function headerOf(context: ExecutionContext, config: ClusterConfig | undefined):
     ...namings.filter(line => /\d$/.test(line) && parseQuietly(line, { nodes }) !== null),
     ...linesOf(faults, nodes),
   ];
+}
+
+/** Whether a command or its reply may contain a stored value. */
+function hasValues(action: Action): boolean {
+  const plain = withoutTry(action);
+  return 'condition' in plain || (rowOf(plain).group === 'KV' && !('change' in plain));
 }
 
 /** Commands that only read or wait are not recorded. The times of the other commands give the pauses. */

@@ -25,7 +25,7 @@ test('replies become expectations, elections become waits, and the killed node i
     `revive ${killed}`,
   ];
   assert.match(script, lines.join('\n'));
-  assert.match(summary ?? '', /^\d expectations, 0 left as comments, simulated with 32 seeds$/);
+  assert.match(summary ?? '', /^\d expectations, 0 left as comments, simulated with \d+ seeds$/);
   assert.is((await simulated(script, 1)).verdict, 'PASS');
   assert.is((await simulated(script.replace('put city Lisbon', 'put city Porto'), 1)).verdict, 'FAIL');
 });
@@ -277,6 +277,54 @@ test('no password enters the script', async () => {
     ),
   );
   assert.not.match(script, 'sesame');
+});
+
+test('no earlier value, size or type of a written key enters the script, with or without the simulator', async () => {
+  const many = Array.from({ length: 321 }, (_, at) => `sesame${at}`);
+  const earlier = [
+    ['hset', 'user', 'password', 'sesame'],
+    ['rpush', 'audit', ...many],
+    ['zadd', 'ranks', '4711', 'sesame'],
+    ['xadd', 'log', '*', 'card', 'sesame'],
+    ['set', 'token', 'sesame'],
+    ['set', 'brief', 'sesame'],
+    ['set', 'long', 'sesame'.repeat(1_000)],
+  ];
+  const typed = ['hset user plan pro', 'lset audit 50 x', 'zadd ranks 1 a', 'xtrim log maxlen 9'];
+  for (const isSimulated of [true, false]) {
+    const { script } = await exported(
+      async terminal => {
+        for (const words of earlier) await terminal.aside(words.join(' '));
+        await typing('wait 1s')(terminal);
+        await typing(...typed, 'setnx token x', 'expire brief 5', 'persist long', 'put own 1')(terminal);
+      },
+      { isSimulated },
+    );
+    assert.not.match(bodyOf(script).join('\n'), /sesame|321|4711|6000|hgetall|range|strlen/);
+    assert.is(/^expect value of own is 1$/m.test(script), isSimulated);
+  }
+});
+
+test('a script names a key whose final value it cannot check', async () => {
+  const { script } = await exported(typing('set brief 1 ex 5'));
+  assert.match(script, /^# expires soon: the value of brief$/m);
+});
+
+test('a session gets the faults of another admin, but neither the values nor the replies', async () => {
+  const { script } = await exported(async ({ type, asAdmin }) => {
+    for (const line of ['transfer 0', 'put cart 1', 'put own 1']) await type(line);
+    for (const line of [
+      'put token sesame',
+      'get token',
+      'expect value of token is sesame',
+      'incr cart',
+      'kill 2',
+    ])
+      assert.is((await asAdmin(line)).kind, 'done', line);
+  });
+  assert.not.match(script, /sesame|token/);
+  assert.match(script, /^kill 2\n# Another client has written these keys, .*: cart$/m);
+  assert.is((await simulated(script, 1)).verdict, 'PASS');
 });
 
 test('a session beyond the limit keeps its end, and says that its beginning is gone', async () => {

@@ -83,6 +83,7 @@ const draftOf = (...lines: Draft['lines']): Draft => ({
   lines,
   written: [],
   hadKeys: false,
+  sharedKeys: new Set(),
   missing: null,
   hasChance: false,
 });

@@ -15,6 +15,8 @@ export interface Terminal {
   readonly type: (line: string) => Promise<CommandResult>;
   /** Runs a line that the record of the session does not get. */
   readonly aside: (line: string) => Promise<CommandResult>;
+  /** Runs a line as another admin does with `CHAOS`. */
+  readonly asAdmin: (line: string) => Promise<CommandResult>;
   /** Sends a command over a TCP connection to a running node, as redis-cli does. Resolves with whether it has succeeded. */
   readonly redisCli: (...words: readonly string[]) => Promise<boolean>;
   readonly status: () => ClusterStatus;
@@ -22,7 +24,7 @@ export interface Terminal {
 
 export async function exported(
   play: (terminal: Terminal) => Promise<void>,
-  { nodes = 3, seed = 77, config = LOCAL_CONFIG } = {},
+  { nodes = 3, seed = 77, config = LOCAL_CONFIG, isSimulated = true } = {},
 ): Promise<Recording> {
   const drafts: Draft[] = [];
   await withSimulatedCluster({ plan: scriptPlan({ nodes, config }, seed) }, async ({ machine, handle }) => {
@@ -47,13 +49,14 @@ export async function exported(
       return reply != null && reply.kind !== 'error';
     };
     const aside = (line: string) => handle.execute(line, 'script');
-    await play({ type, aside, redisCli, status: () => control.status() });
+    const asAdmin = (line: string) => interpreter.execute(line, 'gateway');
+    await play({ type, aside, asAdmin, redisCli, status: () => control.status() });
     const { kind, text } = await type('export session.chaos');
     await interpreter.close();
     if (kind !== 'done') throw new Error(text);
   });
   const [draft] = drafts as [Draft];
-  return recordingOf('', draft, await tryDraft(draft, scriptWorkloadOf));
+  return recordingOf('', draft, isSimulated ? await tryDraft(draft, scriptWorkloadOf) : 'no simulator');
 }
 
 export const typing =
