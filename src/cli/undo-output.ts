@@ -5,6 +5,7 @@
  */
 import { plainCount } from '../base/text/count.ts';
 import { localTime } from '../base/text/local-time.ts';
+import { shellCommand } from '../base/text/shell.ts';
 import type { DatabaseKey } from '../cluster/data/affected-keys.ts';
 import { rangesText } from '../cluster/data/log-timeline.ts';
 import { commandLine, textOfArgument, wordOf } from '../cluster/data/stored-entry.ts';
@@ -153,34 +154,63 @@ const choicesFor = (conflicts: Conflicts): readonly string[] => [
       ]),
 ];
 
+/** A blocked client has no `ENTRY.COMMAND`, so its time stands for it. */
+function certainStartOf({ commands: { items }, since }: UndoPlan): string {
+  const [first] = items;
+  return first === undefined || since.includes('.') ? since : localTime(first.timeMs);
+}
+
+function ageText(ms: number): string {
+  const minutes = Math.floor(ms / 60_000);
+  const hours = Math.floor(minutes / 60);
+  return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} days`;
+}
+
+/** @param words the arguments of `raftkv` */
+function tooOldLines(plan: UndoPlan, ageMs: number, words: readonly string[]): readonly string[] {
+  const kept = words.filter((word, at) => !/^--(?:since(?:=|$)|apply$)/.test(word) && words[at - 1] !== '--since');
+  return [
+    `Nothing was changed. The first selected command is ${ageText(ageMs)} old, so --apply needs a date, a duration or an existing ENTRY.COMMAND.`,
+    'For the last five minutes, use --since 5m. To undo all of this plan, run:',
+    `  ${shellCommand(['raftkv', ...kept, '--since', certainStartOf(plan), '--apply'])}`,
+  ];
+}
+
 /** Says how to select less than a `--match` has found. */
-const narrowingLines = ({ commands, last, since, until }: UndoPlan): readonly string[] => [
-  `To select exactly these commands, use --since ${since} --until ${until}.`,
-  ...(commands.count === 1 || last === null
-    ? []
-    : [`To undo only the last one, add ${last.place}:`, `  ${loggedLine(last)}`]),
-];
+function narrowingLines(plan: UndoPlan): readonly string[] {
+  const { commands, last, until } = plan;
+  return [
+    `To select exactly these commands, use --since ${certainStartOf(plan)} --until ${until}.`,
+    ...(commands.count === 1 || last === null
+      ? []
+      : [`To undo only the last one, add ${last.place}:`, `  ${loggedLine(last)}`]),
+  ];
+}
 
 const needsStartText = ({ commands }: UndoPlan): string =>
   `--match selects ${commands.count} commands of any age, so --apply needs --since or ENTRY.COMMAND.`;
 
-/** @param isOpenEnded whether a later run could select other commands */
-export function previewLines(plan: UndoPlan, rule: ConflictRule, isOpenEnded: boolean): readonly string[] {
-  const { restore, delete: deletions, conflicts } = plan;
+/** @param isOpenEnded whether a later run could select other commands @param words the arguments of `raftkv` */
+export function previewLines(plan: UndoPlan, rule: ConflictRule, isOpenEnded: boolean, words: readonly string[]): readonly string[] {
+  const { restore, delete: deletions, conflicts, needsStart, doubtfulAgeMs } = plan;
   const narrowing = isOpenEnded ? narrowingLines(plan) : [];
   if (restore.count + deletions.count + conflicts.count === 0)
     return ['Nothing to do.', ...narrowing.slice(1)];
   return [
-    `Nothing was changed. ${plan.needsStart ? needsStartText(plan) : 'Add --apply to undo this.'}`,
+    ...(needsStart || doubtfulAgeMs === null
+      ? [`Nothing was changed. ${needsStart ? needsStartText(plan) : 'Add --apply to undo this.'}`]
+      : tooOldLines(plan, doubtfulAgeMs, words)),
     ...narrowing,
     ...(conflicts.count === 0 || rule === 'keep' ? [] : choicesFor(conflicts)),
   ];
 }
 
-export function resultLines(plan: UndoPlan, result: UndoResult, rule: ConflictRule): readonly string[] {
+/** @param words the arguments of `raftkv` */
+export function resultLines(plan: UndoPlan, result: UndoResult, rule: ConflictRule, words: readonly string[]): readonly string[] {
   const { refusal, restored, deleted, newConflicts, overwritten, unplanned, left, failure } = result;
   if (refusal === 'no-start')
     return [`Nothing was changed. ${needsStartText(plan)}`, ...narrowingLines(plan)];
+  if (refusal === 'too-old') return tooOldLines(plan, plan.doubtfulAgeMs ?? 0, words);
   if (refusal === 'conflicts')
     return ['Nothing was changed, because of the conflicts.', ...choicesFor(plan.conflicts)];
   const kept = rule === 'keep' ? plan.conflicts.count + newConflicts.count : 0;

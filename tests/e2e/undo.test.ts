@@ -38,12 +38,12 @@ async function mistakeBegins(): Promise<void> {
 }
 
 /** Runs a line in the folder of the config. */
-function run(line: string): Promise<Ran> {
+function run(line: string, { space } = store): Promise<Ran> {
   const command = line
     .replace(/^raftkv /, `"${process.execPath}" "${RAFTKV}" `)
     .replace('raftkv-data', 'data');
   return new Promise(resolve => {
-    exec(command, { cwd: store.space.folder, timeout: HANG_MS }, (error, stdout, stderr) =>
+    exec(command, { cwd: space.folder, timeout: HANG_MS }, (error, stdout, stderr) =>
       resolve({ code: error === null ? 0 : Number(error.code), stdout, stderr }),
     );
   });
@@ -180,6 +180,44 @@ test('a pattern without a start changes nothing, and the plan offers the last co
     1,
     'OK',
   ]);
+});
+
+test('a start that may be mistyped reverts nothing that is older than an hour, and the refusal has the line to paste', async () => {
+  const old = await ServedStore.start();
+  const setClock = async (offset: string, isSet: (ageSeconds: number) => boolean): Promise<void> => {
+    await old.ask(`CHAOS clock 0 ${offset}`);
+    await eventually('the clock', async () => {
+      const [, time] = await old.send('INCR tick', 'TIME');
+      return isSet(Date.now() / 1000 - Number((time as string[])[0])) || undefined;
+    });
+  };
+  const inOld = (line: string) => run(line, old);
+  const line = (options: string) => `raftkv undo ${options} --data data --apply`;
+  try {
+    await setClock('-72000s', age => age > 70_000);
+    const { index: before } = await old.next();
+    await old.ask('INCR tick');
+    const { index } = await old.next();
+    await old.ask('MSET a:1 10 a:2 20 b:1 10 c:1 10');
+    await setClock('0s', age => age < 60);
+    await old.ask('SET a:2 0');
+    const inOneHour = new Date(Date.now() + 3_600_000).toTimeString().slice(0, 5);
+    const starts = [before, `${before}.30`, inOneHour].map(start => `--match 'a:*' --since ${start}`);
+    let refusal = '';
+    for (const options of [`--match 'b:*'`, String(index), ...starts]) {
+      const { code, stdout, stderr } = await inOld(line(options));
+      assert.equal(code, 1, options);
+      assert.match(stdout + stderr, /is 20 h \d+ min old, so --apply needs a date/, options);
+      refusal = stdout;
+    }
+    assert.deepEqual(await old.ask('MGET a:1 a:2 b:1 c:1'), ['10', '0', '10', '10']);
+    const pasted = refusal.trimEnd().split('\n').at(-1)?.trim() ?? '';
+    for (const certain of [pasted, line(`--match 'b:*' --since 21h`), line(`--match 'c:*' ${index}.1`)])
+      assert.equal((await inOld(certain)).code, 0, certain);
+    assert.equal(await old.ask('EXISTS a:1 a:2 b:1 c:1'), 0);
+  } finally {
+    await old.stop();
+  }
 });
 
 test('--until includes the minute that it names', async () => {

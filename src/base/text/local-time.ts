@@ -36,6 +36,10 @@ export function parseTime(text: string, nowMs: number): number | null {
   return Number.isNaN(on(day)) || !new Date(day).toISOString().startsWith(day) ? null : on(day);
 }
 
+/** Whether a time names its day, or is an age. A time of day alone may mean yesterday. */
+export const isDated = (text: string): boolean =>
+  AGO.test(text.trim()) || MOMENT.exec(text.trim())?.groups?.day !== undefined;
+
 /** Returns the length of the last unit that a time names: a minute for `14:05`. An age such as `10m` names one millisecond. */
 export function lastUnitMs(text: string): number {
   const { rest } = MOMENT.exec(text.trim())?.groups ?? {};

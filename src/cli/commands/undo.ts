@@ -9,6 +9,7 @@ import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.ts';
 import { progressLine } from '../../base/console/progress-line.ts';
 import { print, printError, printJson } from '../../base/console/terminal.ts';
 import { onInterrupt } from '../../base/system/interrupts.ts';
+import { isDated } from '../../base/text/local-time.ts';
 import type { LogPlace } from '../../cluster/data/log-place.ts';
 import { addressOf, configOf } from '../../flags/arguments.ts';
 import type { UndoPlan } from '../../ops/undo/plan.ts';
@@ -107,9 +108,10 @@ async function run(places: readonly LogPlace[], flags: UndoFlags): Promise<void>
   });
   if (plan === undefined) throw new TypeError('the undo has ended without a plan');
   const { onConflict } = task;
+  const words = process.argv.slice(2);
   if (flags.json) printJson(undoJson(plan, result));
-  else if (result === null) print(previewLines(plan, onConflict, places.length === 0).join('\n'));
-  else print(resultLines(plan, result, onConflict).join('\n'));
+  else if (result === null) print(previewLines(plan, onConflict, places.length === 0, words).join('\n'));
+  else print(resultLines(plan, result, onConflict, words).join('\n'));
   if (result?.failure) printError(`raftkv: ${result.failure}`);
   if (result !== null && !isComplete(plan, result, onConflict)) process.exitCode = EXIT_FAILED;
 }
@@ -136,7 +138,7 @@ function taskOf(places: readonly LogPlace[], flags: UndoFlags): UndoTask {
   const id = createHash('sha256').update(typed).digest('hex').slice(0, 8);
   return {
     directory: flags.data,
-    selection: { places, patterns, ...period, id },
+    selection: { places, patterns, ...period, isDated: isDated(since ?? ''), id },
     cluster: flags.apply ? clusterOf(flags) : null,
     onConflict: flags.overwrite ? 'overwrite' : flags.keepNewer ? 'keep' : 'refuse',
     withExpiring: flags.withExpiring === true,

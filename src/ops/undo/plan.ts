@@ -69,6 +69,8 @@ export interface UndoPlan {
   readonly last: LoggedCommand | null;
   /** Whether `--apply` refuses the selection: it has several commands, and nothing says where it begins. */
   readonly needsStart: boolean;
+  /** The age of the first command, if `--apply` refuses the selection because it is old, and its start may be mistyped. */
+  readonly doubtfulAgeMs: number | null;
   readonly restore: Listed<DatabaseKey>;
   readonly delete: Listed<DatabaseKey>;
   readonly conflicts: Conflicts;

@@ -7,8 +7,9 @@ import { OperationFailed } from '../../base/console/cli-error.ts';
 import { messageOf } from '../../base/text/errors.ts';
 import type { DatabaseKey } from '../../cluster/data/affected-keys.ts';
 import { DataDirectory } from '../../cluster/data/data-directory.ts';
-import { placeText } from '../../cluster/data/log-place.ts';
+import { type LogPlace, placeText } from '../../cluster/data/log-place.ts';
 import { rangesText } from '../../cluster/data/log-timeline.ts';
+import { storedEntries } from '../../cluster/data/stored-entry.ts';
 import { type ChangedKey, hasConflict, hasLaterWrites } from './changed-key.ts';
 import { HistoryReplay, HostHistory, ifOutOfReach } from './history-replay.ts';
 import { isAlive } from './key-state.ts';
@@ -28,7 +29,7 @@ import {
 } from './plan.ts';
 import { type ConflictRule, Restoration, type RestorationListener } from './restoration.ts';
 import { type ClusterAddress, RetryingConnection } from './retrying-connection.ts';
-import { isOfUndos, isOpenEnded, type Selection } from './selection.ts';
+import { hasCertainStart, isOfUndos, isOpenEnded, type Selection } from './selection.ts';
 
 export interface UndoTask {
   readonly directory: string;
@@ -48,8 +49,8 @@ export interface UndoListener extends RestorationListener {
 }
 
 export interface UndoResult {
-  /** Why the run has changed nothing. `no-start`: see `UndoPlan.needsStart`. */
-  readonly refusal: 'no-start' | 'conflicts' | null;
+  /** Why the run has changed nothing. See `needsStart` and `doubtfulAgeMs` of the plan. */
+  readonly refusal: 'no-start' | 'too-old' | 'conflicts' | null;
   readonly restored: number;
   readonly deleted: number;
   /** The keys that clients have written after the plan, and that keep these writes. A key lacks its commands if the host has not received them. */
@@ -74,6 +75,8 @@ const COMMIT_MS = 2_000;
 const CATCH_UP_MS = 10_000;
 /** The version of a key also changes when it expires, or a field does. Such a key gets another try after the replay has seen that. */
 const ROUNDS = 3;
+/** An older selection needs a certain start. */
+const RECENT_MS = 3_600_000;
 
 /** Returns null if the task has no cluster. @throws OperationFailed before the first write */
 export async function undo(task: UndoTask, listener: UndoListener): Promise<UndoResult | null> {
@@ -139,6 +142,9 @@ function planOf(
   const marker = markerFor(selection.id, { first: first.index, last: last.index });
   const differing = [fates.restore, fates.delete, fates.conflict, fates.expiring].flatMap(keys => keys ?? []);
   const lastOfClient = commands.filter(({ command }) => command !== undefined).slice(-1);
+  const ageMs = Date.now() - first.timeMs;
+  const exists = (place: LogPlace): boolean => (storedEntries(log, [place])[0]?.commands?.length ?? 0) > 0;
+  const isDoubtful = ageMs > RECENT_MS && !isResumed && !hasCertainStart(selection, exists);
   return {
     summary: {
       commands: sortedCounts(mistake.names),
@@ -153,6 +159,7 @@ function planOf(
     commands: { count: commands.length, items: loggedCommands(log, commands.slice(0, listed)) },
     last: loggedCommands(log, lastOfClient)[0] ?? null,
     needsStart: isOpenEnded(selection) && commands.length > 1 && !isResumed,
+    doubtfulAgeMs: isDoubtful ? ageMs : null,
     restore: listedKeys(fates.restore ?? [], listed),
     delete: listedKeys(fates.delete ?? [], listed),
     conflicts: conflictsOf(log, replay, listed, fates.conflict ?? [], fates.expiring),
@@ -199,7 +206,8 @@ async function apply({
   const { onConflict, listed } = task;
   const overwrites = onConflict === 'overwrite';
   const hasConflicts = onConflict === 'refuse' && plan.conflicts.count > 0;
-  const refusal = plan.needsStart ? 'no-start' : hasConflicts ? 'conflicts' : null;
+  const ofStart = plan.needsStart ? 'no-start' : plan.doubtfulAgeMs === null ? null : 'too-old';
+  const refusal = ofStart ?? (hasConflicts ? 'conflicts' : null);
   if (overwrites) replay.mistake.acceptConflicts();
   const planned = [fates.restore, fates.delete, ...(overwrites ? [fates.conflict, fates.expiring] : [])];
   const writer = new KeyWriter(line, plan.marker, overwrites ? replay.machine.lastApplied : 0);

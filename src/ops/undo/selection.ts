@@ -21,6 +21,8 @@ export interface Selection {
   /** Names of commands, markers of earlier undos, and patterns of keys. */
   readonly patterns: readonly string[];
   readonly since?: Moment | undefined;
+  /** Whether `since` was typed with a date, or as a duration. */
+  readonly isDated?: boolean;
   readonly until?: Moment | undefined;
   /** Identifies the selection as it was typed. A time such as `10m` means another moment in each run. */
   readonly id: string;
@@ -44,6 +46,18 @@ export function isOfUndos({ patterns }: Selection): boolean {
 /** Whether nothing says where the mistake begins, so that the selection reaches back as far as the history. */
 export const isOpenEnded = (selection: Selection): boolean =>
   selection.places.length === 0 && selection.since === undefined && !isOfUndos(selection);
+
+/**
+ * Whether no slip can have given the selection its start. `5` may be meant as minutes, `5.30` as a time, and `06:58` in another time zone.
+ *
+ * @param exists whether the log has a command at this place
+ */
+export function hasCertainStart(selection: Selection, exists: (place: LogPlace) => boolean): boolean {
+  const { places, since, isDated = false } = selection;
+  const namesCommand = (moment: Moment): boolean => 'index' in moment && moment.command !== undefined;
+  if (isDated || isOfUndos(selection) || (places.length > 0 && places.every(namesCommand))) return true;
+  return since !== undefined && 'index' in since && namesCommand(since) && exists(since);
+}
 
 function namesItsKeys([name = '']: StoredCommand): boolean {
   const command = commandNamed(name);
