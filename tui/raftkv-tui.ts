@@ -10,6 +10,7 @@ import { clientAccess } from '../src/base/config/client-access.ts';
 import { programVersion } from '../src/base/config/program-version.ts';
 import { printable } from '../src/base/display/text.ts';
 import { endWithin } from '../src/base/system/end-within.ts';
+import { exitCodeOf, untilStopSignal } from '../src/base/system/interrupts.ts';
 import { bugCount, reportIfBug } from '../src/base/text/bug-log.ts';
 import { messageOf } from '../src/base/text/errors.ts';
 import { guardOutput } from '../src/base/text/output.ts';
@@ -33,17 +34,6 @@ function complain(reason: string): void {
 
 /** Time limit for the end of the program after a cancelled start. */
 const START_STOP_LIMIT_MS = 2_000;
-/** The exit code for a signal is this value plus the number of the signal. */
-const SIGNAL_CODES = 128;
-
-/** Resolves with the exit code for the first signal. */
-function untilSignal(): Promise<number> {
-  return new Promise(resolve => {
-    process.once('SIGINT', () => resolve(130));
-    process.once('SIGTERM', () => resolve(143));
-    process.once('SIGHUP', () => resolve(129));
-  });
-}
 
 /** Resolves with the exit code if the cluster ends by itself. */
 function untilFailure({ ended }: ClusterHandle): Promise<number> {
@@ -76,13 +66,12 @@ async function openSource(source: SessionSource, signal: AbortSignal): Promise<C
 async function runWithoutTerminal({ args, plan, facts, script, tour }: Run): Promise<number> {
   const { runHeadless } = await import('./headless/headless.ts');
   const { CHAOS_LANGUAGE } = await import('./prompt/chaos-language.ts');
-  const signalled = untilSignal();
   const start = new AbortController();
   let isOpen = false;
-  void signalled.then(code => {
+  const signalled = untilStopSignal().then(signal => {
     start.abort();
-    if (!isOpen && args.spawn === null && args.node === null)
-      endWithin(START_STOP_LIMIT_MS, code - SIGNAL_CODES);
+    if (!isOpen && args.spawn === null && args.node === null) endWithin(START_STOP_LIMIT_MS, signal);
+    return exitCodeOf(signal);
   });
   let handle: ClusterHandle;
   try {

@@ -168,7 +168,9 @@ function ageText(ms: number): string {
 
 /** @param words the arguments of `raftkv` */
 function tooOldLines(plan: UndoPlan, ageMs: number, words: readonly string[]): readonly string[] {
-  const kept = words.filter((word, at) => !/^--(?:since(?:=|$)|apply$)/.test(word) && words[at - 1] !== '--since');
+  const kept = words.filter(
+    (word, at) => !/^--(?:since(?:=|$)|apply$)/.test(word) && words[at - 1] !== '--since',
+  );
   return [
     `Nothing was changed. The first selected command is ${ageText(ageMs)} old, so --apply needs a date, a duration or an existing ENTRY.COMMAND.`,
     'For the last five minutes, use --since 5m. To undo all of this plan, run:',
@@ -191,7 +193,12 @@ const needsStartText = ({ commands }: UndoPlan): string =>
   `--match selects ${commands.count} commands of any age, so --apply needs --since or ENTRY.COMMAND.`;
 
 /** @param isOpenEnded whether a later run could select other commands @param words the arguments of `raftkv` */
-export function previewLines(plan: UndoPlan, rule: ConflictRule, isOpenEnded: boolean, words: readonly string[]): readonly string[] {
+export function previewLines(
+  plan: UndoPlan,
+  rule: ConflictRule,
+  isOpenEnded: boolean,
+  words: readonly string[],
+): readonly string[] {
   const { restore, delete: deletions, conflicts, needsStart, doubtfulAgeMs } = plan;
   const narrowing = isOpenEnded ? narrowingLines(plan) : [];
   if (restore.count + deletions.count + conflicts.count === 0)
@@ -206,7 +213,12 @@ export function previewLines(plan: UndoPlan, rule: ConflictRule, isOpenEnded: bo
 }
 
 /** @param words the arguments of `raftkv` */
-export function resultLines(plan: UndoPlan, result: UndoResult, rule: ConflictRule, words: readonly string[]): readonly string[] {
+export function resultLines(
+  plan: UndoPlan,
+  result: UndoResult,
+  rule: ConflictRule,
+  words: readonly string[],
+): readonly string[] {
   const { refusal, restored, deleted, newConflicts, overwritten, unplanned, left, failure } = result;
   if (refusal === 'no-start')
     return [`Nothing was changed. ${needsStartText(plan)}`, ...narrowingLines(plan)];

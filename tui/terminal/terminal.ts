@@ -4,6 +4,7 @@
  * @module
  */
 
+import { exitCodeOf, onStopSignal } from '../../src/base/system/interrupts.ts';
 import { isWindows } from '../../src/base/system/windows.ts';
 import { type InputEvent, InputSplitter } from './input.ts';
 
@@ -13,8 +14,6 @@ const ESCAPE_WAIT_MS = 30;
 const ANSWER_WAIT_MS = 1_000;
 /** Time after which the screen returns if the shell does not suspend the program (no job control). */
 const STOP_WAIT_MS = 300;
-
-const EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 
 export interface TerminalEvents {
   onInput(events: readonly InputEvent[]): void;
@@ -48,13 +47,17 @@ export class Terminal {
     const { stdin, stdout } = process;
     stdin.setEncoding('utf8');
     this.#listen(stdin, 'data', (chunk: string) => this.#onData(chunk));
-    this.#listen(stdin, 'end', () => this.#events.onEnd(EXIT_CODES.SIGHUP));
-    this.#listen(stdin, 'error', () => this.#events.onEnd(EXIT_CODES.SIGHUP));
-    this.#listen(stdout, 'error', () => this.#events.onEnd(EXIT_CODES.SIGHUP));
+    const onHangup = (): void => this.#events.onEnd(exitCodeOf('SIGHUP'));
+    this.#listen(stdin, 'end', onHangup);
+    this.#listen(stdin, 'error', onHangup);
+    this.#listen(stdout, 'error', onHangup);
     this.#listen(stdout, 'resize', () => this.#events.onResize());
-    for (const [signal, code] of Object.entries(EXIT_CODES)) {
-      this.#listen(process, signal, () => this.#events.onEnd(code));
-    }
+    this.#cleanUp.push(
+      onStopSignal(signal => {
+        this.#events.onEnd(exitCodeOf(signal));
+        return true;
+      }),
+    );
     this.#listen(process, 'SIGTSTP', () => this.suspend());
     this.#listen(process, 'SIGCONT', () => this.#resume());
     this.#listen(process, 'exit', () => this.release());

@@ -3,14 +3,15 @@
  *
  * @module
  */
+import { endBySignal } from './interrupts.ts';
 import { isWindows } from './windows.ts';
 
 /**
  * Sends the process a signal if it is still running after the limit. A thread that is still starting cannot be terminated, and the process waits for
- * all threads. The program no longer handles the signal, so the signal ends the process immediately. The data of the nodes survives this like any
+ * all threads. The signal ends the process immediately. The data of the nodes survives this like any
  * crash.
  */
-export function endWithin(limitMs: number, signal: NodeJS.Signals | number): void {
+export function endWithin(limitMs: number, signal: NodeJS.Signals): void {
   // Windows reports SIGHUP when the console closes, but cannot send it.
-  setTimeout(() => process.kill(process.pid, isWindows() ? 'SIGKILL' : signal), limitMs).unref();
+  setTimeout(() => endBySignal(isWindows() ? 'SIGKILL' : signal), limitMs).unref();
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { constants } from 'node:os';
 import { basename } from 'node:path';
 import { isatty } from 'node:tty';
 import { readProc } from './proc-files.ts';
@@ -26,7 +27,7 @@ export function honourNohup(): void {
   if (ignoresHangup) process.on('SIGHUP', () => {});
 }
 
-export const stopSignals = (): readonly NodeJS.Signals[] =>
+const stopSignals = (): readonly NodeJS.Signals[] =>
   ignoresHangup ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 const stopListeners = new Set<() => void>();
@@ -42,51 +43,89 @@ function announceStop(): void {
 }
 
 /** `npx` and `timeout` pass a signal on to a program that has already got it with its process group. */
-const SAME_SIGNAL_MS = 250;
+const SAME_SIGNAL_MS = 500;
+
+// The simulator replaces the global timers.
+const { setTimeout: realTimeout, setImmediate: realImmediate } = globalThis;
+
+const ownHandlers = new WeakSet<object>();
+
+interface SignalOptions {
+  readonly signals?: readonly NodeJS.Signals[];
+  /** Time after a signal in which another one counts as its copy. */
+  readonly sameMs?: number;
+}
+
+/**
+ * Calls `listener` for each signal that asks to stop, but not for a quick repeat. A later SIGHUP is a repeat too, because a closing terminal
+ * and its shell each send one.
+ *
+ * @param listener returns whether it wants the next signal. If not, that signal ends the program
+ * @returns a function that removes the listener. A quick repeat of an earlier signal still has no effect
+ */
+export function onStopSignal(
+  listener: (signal: NodeJS.Signals) => boolean,
+  { signals = stopSignals(), sameMs = SAME_SIGNAL_MS }: SignalOptions = {},
+): () => void {
+  let state: 'waiting' | 'recent' | 'signalled' = 'waiting';
+  let wantsMore = true;
+  let isReleased = false;
+  const removeIdleHandlers = (): void => {
+    if (state === 'recent') return;
+    for (const signal of signals)
+      if (isReleased || (!wantsMore && signal !== 'SIGHUP')) process.off(signal, handle);
+  };
+  const settle = (): void => {
+    state = 'signalled';
+    removeIdleHandlers();
+  };
+  const handle = (signal: NodeJS.Signals): void => {
+    if (state === 'recent' || (state === 'signalled' && signal === 'SIGHUP')) return;
+    state = 'recent';
+    // After a long turn, a copy may still wait. The event loop delivers it between its timers and its immediates.
+    realTimeout(() => realImmediate(settle), sameMs).unref();
+    wantsMore = listener(signal);
+  };
+  ownHandlers.add(handle);
+  for (const signal of signals) process.on(signal, handle);
+  return () => {
+    isReleased = true;
+    removeIdleHandlers();
+  };
+}
+
+/** Ends the program as if it did not handle the signal. */
+export function endBySignal(signal: NodeJS.Signals): void {
+  for (const handle of process.listeners(signal)) if (ownHandlers.has(handle)) process.off(signal, handle);
+  process.kill(process.pid, signal);
+}
+
+/** Returns the exit code of a program that a signal has stopped. */
+export const exitCodeOf = (signal: NodeJS.Signals): number => 128 + constants.signals[signal];
+
+/** Resolves at the first signal. A later one ends the program. */
+export const untilStopSignal = (options?: SignalOptions): Promise<NodeJS.Signals> =>
+  new Promise(resolve => {
+    onStopSignal(signal => {
+      resolve(signal);
+      return false;
+    }, options);
+  });
 
 /**
  * Like `onInterrupt`, for a command that stops in stages. Only a signal after the last stage ends the program.
  *
  * @param advance returns whether another stage remains
  */
-export function onEachInterrupt(advance: () => boolean): () => void {
-  const signals = stopSignals();
-  let lastAtMs: number | null = null;
-  let hasStage = true;
-  const release = (): void => {
-    for (const signal of signals) process.off(signal, handle);
-  };
-  const handle = (signal: NodeJS.Signals): void => {
-    if (lastAtMs !== null && (signal === 'SIGHUP' || performance.now() - lastAtMs < SAME_SIGNAL_MS)) return;
+export const onEachInterrupt = (advance: () => boolean): (() => void) =>
+  onStopSignal(() => {
     announceStop();
-    if (hasStage) hasStage = advance();
-    else {
-      release();
-      process.kill(process.pid, signal);
-    }
-    lastAtMs = performance.now();
-  };
-  for (const signal of signals) process.on(signal, handle);
-  return release;
-}
+    return advance();
+  });
 
-/**
- * Calls `cancel` at a signal that asks to stop. A second SIGINT or SIGTERM ends the program. A second SIGHUP does not, because a closing
- * terminal and its shell each send one.
- *
- * @returns a function that removes the handlers
- */
-export function onInterrupt(cancel: () => void): () => void {
-  const signals = stopSignals();
-  const handle = (): void => {
-    announceStop();
+/** Calls `cancel` at a signal that asks to stop. A later one ends the program. @returns a function that removes the handlers */
+export const onInterrupt = (cancel: () => void): (() => void) =>
+  onEachInterrupt(() => {
     cancel();
-  };
-  for (const signal of signals) {
-    if (signal === 'SIGHUP') process.on(signal, handle);
-    else process.once(signal, handle);
-  }
-  return () => {
-    for (const signal of signals) process.off(signal, handle);
-  };
-}
+    return false;
+  });

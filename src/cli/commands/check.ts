@@ -8,7 +8,7 @@ import { Command } from 'commander';
 import { EXIT_FAILED, EXIT_USAGE } from '../../base/console/cli-error.ts';
 import { progressLine, SILENT } from '../../base/console/progress-line.ts';
 import { holdVerdict, print, printError, printJson } from '../../base/console/terminal.ts';
-import { onInterrupt } from '../../base/system/interrupts.ts';
+import { endBySignal, onInterrupt } from '../../base/system/interrupts.ts';
 import { noteBug } from '../../base/text/bug-log.ts';
 import { plainCount } from '../../base/text/count.ts';
 import { messageOf, systemErrorText } from '../../base/text/errors.ts';
@@ -95,9 +95,8 @@ const run = async (path: string, flags: CheckFlags): Promise<void> => {
     progress.end();
     const isInterrupted = cancelling.signal.aborted && error === cancelling.signal.reason;
     unusable(path, isInterrupted ? new ModelError(INTERRUPTED) : error, flags);
-    release();
     // An exit would wait for the thread that still reads a named pipe.
-    if (isInterrupted) process.kill(process.pid, 'SIGINT');
+    if (isInterrupted) endBySignal('SIGINT');
   } finally {
     release();
   }

@@ -3,10 +3,11 @@
  *
  * @module
  */
+import { untilStopSignal } from '../../base/system/interrupts.ts';
 import { log } from './server-log.ts';
 
 /**
- * Resolves at the first signal that stops the server. A second one ends the program at once.
+ * Resolves at the first signal that stops the server. A later one ends the program at once.
  *
  * Node.js resets ignored signals when it starts, so `nohup` has no effect on it. But `nohup` also detaches the output from the terminal. SIGHUP
  * therefore stops only a server that writes to a terminal.
@@ -20,7 +21,5 @@ export function untilSignal(): Promise<NodeJS.Signals> {
   for (const signal of ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const) {
     if (!stopping.includes(signal)) process.on(signal, () => log(`${signal}: ignored`));
   }
-  return new Promise(resolve => {
-    for (const signal of stopping) process.once(signal, resolve);
-  });
+  return untilStopSignal({ signals: stopping });
 }

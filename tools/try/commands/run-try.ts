@@ -4,11 +4,10 @@
  * @module
  */
 
-import { constants } from 'node:os';
 import type { ClusterConfig } from '../../../src/base/config/cluster-config.ts';
 import { EXIT_FAILED, EXIT_OK, OperationFailed, UnusableFile } from '../../../src/base/console/cli-error.ts';
 import { holdVerdict, print, printData, printError, printJson } from '../../../src/base/console/terminal.ts';
-import { stopSignals } from '../../../src/base/system/interrupts.ts';
+import { exitCodeOf, onStopSignal } from '../../../src/base/system/interrupts.ts';
 import { BugWatch, noteBug } from '../../../src/base/text/bug-log.ts';
 import { messageOf } from '../../../src/base/text/errors.ts';
 import { addSecretsOfVariables, hideSecrets } from '../../../src/base/text/secrets.ts';
@@ -21,10 +20,10 @@ import type { TryResult } from '../session/try-result.ts';
 import { restText, verdictText } from '../session/verdict-text.ts';
 
 const NO_VERDICT = 'try has no verdict on your program, because raftkv itself has failed';
-const REPEAT_MS = 1000;
+/** On a busy machine, npm's copy of a signal can be late. It must not cost the keys of a shared server their restore. */
+const LATE_COPY_MS = 3_000;
 /** Time after a signal in which the program and the store can end in order. */
 const STOP_MS = 8000;
-const statusOf = (signal: NodeJS.Signals): number => 128 + constants.signals[signal];
 
 /** @returns the exit status; if the program failed in its only run, this is the program's exit status */
 export async function runTry(
@@ -35,30 +34,30 @@ export async function runTry(
   // The program inherits these variables, and its output goes into reports.
   addSecretsOfVariables(Object.entries(process.env));
   const calling = new AbortController();
-  let firstAtMs = 0;
-  /** On a busy machine, npm's copy of a signal can be late. It must not cost the keys of a shared server their restore. */
-  let spareRepeats = flags.target !== undefined && process.env.npm_command !== undefined ? 1 : 0;
-  const callOff = (signal: NodeJS.Signals): void => {
-    // A second signal ends the program without waiting. npx passes on the terminal's signal, which then arrives twice in a row.
-    if (!calling.signal.aborted) firstAtMs = performance.now();
-    else if (spareRepeats-- <= 0 && performance.now() - firstAtMs > REPEAT_MS) process.exit(statusOf(signal));
+  let isSignalled = false;
+  const callOff = (signal: NodeJS.Signals): boolean => {
+    // A later signal ends the program without waiting.
+    if (isSignalled) process.exit(exitCodeOf(signal));
+    isSignalled = true;
     // Only the restore of a shared server's keys may take as long as it needs.
-    if (flags.target === undefined) setTimeout(() => process.exit(statusOf(signal)), STOP_MS).unref();
+    if (flags.target === undefined) setTimeout(() => process.exit(exitCodeOf(signal)), STOP_MS).unref();
     calling.abort(signal);
+    return true;
   };
-  for (const signal of stopSignals()) process.on(signal, callOff);
+  const mayGetLateCopy = flags.target !== undefined && process.env.npm_command !== undefined;
+  const release = onStopSignal(callOff, mayGetLateCopy ? { sameMs: LATE_COPY_MS } : {});
   // After a bug of raftkv, no run proves anything about the program.
   const bugs = new BugWatch();
   bugs.signal.addEventListener('abort', () => calling.abort('SIGTERM'));
   try {
     const result = await tryOn(words, flags, config, calling.signal, bugs);
-    return calling.signal.aborted ? statusOf(calling.signal.reason) : exitStatusOf(result);
+    return calling.signal.aborted ? exitCodeOf(calling.signal.reason) : exitStatusOf(result);
   } catch (error) {
     if (noteBug(error, 'escaped') !== null || bugs.bugs !== null) throw new OperationFailed(NO_VERDICT);
-    if (calling.signal.aborted) return statusOf(calling.signal.reason);
+    if (calling.signal.aborted) return exitCodeOf(calling.signal.reason);
     throw error instanceof ProgramMissing ? new UnusableFile(error.message) : error;
   } finally {
-    for (const signal of stopSignals()) process.off(signal, callOff);
+    release();
   }
 }
 
