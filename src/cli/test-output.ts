@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 import { EXIT_FAILED } from '../base/console/cli-error.ts';
 import { printJson, printResult } from '../base/console/terminal.ts';
-import { writeJsonFile, writeOutputFile } from '../base/text/output-file.ts';
+import { writeOutputFile, writeSummary } from '../base/text/output-file.ts';
 import { shortestFirst } from '../harness/guarantees/findings.ts';
 import { namedProofs } from '../harness/guarantees/verdict-text.ts';
 import { reportPage } from '../harness/report/page.ts';
@@ -34,7 +34,7 @@ export function showResult(
   if (flags.report !== undefined) {
     const { config, connect, port, target, data } = flags;
     const readers = (config ?? connect ?? port ?? target ?? data) === undefined ? 'umask' : 'owner';
-    writeJsonFile(join(flags.report, 'summary.json'), summaryJson(description, result), readers);
+    writeSummary(flags.report, summaryJson(description, result), readers);
     const page = reportPage(description, result, result.table === null ? [] : testStepPlots(result.table));
     writeOutputFile(join(flags.report, 'report.html'), page, readers);
   }

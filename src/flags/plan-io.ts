@@ -5,6 +5,7 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { UnusableFile } from '../base/console/cli-error.ts';
+import { outputFile } from '../base/text/output-file.ts';
 import { isStandardInput, nameOfFile, readText } from '../base/text/read-text.ts';
 import { formatPlan, type PlanFile, PlanFileError, parsePlan } from '../sim/plan/plan-file.ts';
 
@@ -20,6 +21,7 @@ export function readPlan(path: string): PlanFile {
   }
 }
 
+/** @throws TextError if the path has another file */
 export function savePlan(path: string, file: PlanFile): void {
-  writeFileSync(path, formatPlan(file));
+  writeFileSync(outputFile(path, 'plan'), formatPlan(file));
 }

@@ -12,49 +12,25 @@ import {
   fchmodSync,
   fstatSync,
   openSync,
-  readSync,
+  readdirSync,
   type Stats,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { codeOf } from './errors.ts';
+import { OUTPUT_KINDS, type OutputKind, SUMMARY_MARK } from './output-kinds.ts';
 import { hideAllPasswords, jsonWithoutSecrets } from './secrets.ts';
 import { TextError } from './text-error.ts';
 
-/** The beginning of each kind of file that this program writes. */
-const KINDS = {
-  page: {
-    name: 'a page of raftkv',
-    beginning: /^<!doctype html>.*<link rel="icon" href="data:,".*--paper:/s,
-  },
-  trace: { name: 'a trace', beginning: /^\{"t":\d+,"node":-?\d+,"ev":"/ },
-  history: { name: 'a history', beginning: /^\{"client":/ },
-  calls: { name: 'a list of calls of `raftkv try`', beginning: /^\{.*"atMs":\d/ },
-  plan: { name: 'a plan', beginning: /^\{\s*"version":\s*\d+,\s*"mutant":/ },
-  schedule: { name: 'a script of `raftkv try`', beginning: /^# raftkv try / },
-  failure: { name: 'a script of --shrink', beginning: /^# raftkv run / },
-  summary: { name: 'a summary', beginning: /^\{[\s\S]*"(ok|seed)":/ },
-  junit: { name: 'a JUnit file of raftkv', beginning: /^<\?xml[^>]*>\s*<testsuites name="raftkv (try|run)"/ },
-  recording: { name: 'a recorded script', beginning: /^nodes \d+\s+(?:config|seed) / },
-  ready: { name: 'a `ready` line', beginning: /^ready: / },
-  screen: { name: 'a recorded screen', beginning: /^\{"version":\s*2,/ },
-} as const;
-
-export type OutputKind = keyof typeof KINDS;
-
-/** The files of a report. */
-const REPORT: readonly (readonly [string, OutputKind])[] = [
-  ['report.html', 'page'],
-  ['replay.html', 'page'],
-  ['lab.html', 'page'],
-  ['summary.json', 'summary'],
-  ['history.jsonl', 'history'],
-  ['junit.xml', 'junit'],
-  ['calls.jsonl', 'calls'],
+/** The names of the files of a report. */
+const REPORT: readonly (readonly [RegExp, OutputKind])[] = [
+  [/^(?:report|replay|lab)\.html$/i, 'page'],
+  [/^summary\.json$/i, 'summary'],
+  [/^history(?:-cell-\d+-run-\d+)?\.jsonl$/i, 'history'],
+  [/^junit\.xml$/i, 'junit'],
+  [/^calls(?:-\d+)?\.jsonl$/i, 'calls'],
 ];
-
-const START_BYTES = 16 * 1024;
 
 /**
  * Checks an output file. An existing file is accepted only if it is empty or of the same kind. Pipes and devices are always accepted.
@@ -74,8 +50,8 @@ export function outputFile(path: string, kind: OutputKind | null): string {
   checkWritable(path, path);
   if (!there.isFile() || there.size === 0) return path;
   if (kind === null) throw refusal(path, 'this file is there already: it would be lost');
-  const { name, beginning } = KINDS[kind];
-  if (beginning.test(startOf(path))) return path;
+  const { name, is } = OUTPUT_KINDS[kind];
+  if (is(path)) return path;
   throw refusal(path, `this file is there already and is not ${name}: it would be lost`);
 }
 
@@ -84,6 +60,10 @@ export function hasContent(path: string): boolean {
   const there = statusOf(path);
   return there?.isFile() === true && there.size > 0;
 }
+
+/** Whether this program has written the file. */
+export const isOwnFile = (path: string, kind: OutputKind): boolean =>
+  hasContent(path) && OUTPUT_KINDS[kind].is(path);
 
 /** Only the owner may read a file that can contain values of a real store, or grades. Other files follow the umask, because people publish them. */
 export type Readers = 'owner' | 'umask';
@@ -121,9 +101,13 @@ export function writeExactFile(path: string, content: string | Buffer, readers: 
 export const writeOutputFile = (path: string, text: string, readers: Readers = 'owner'): void =>
   writeExactFile(path, hideAllPasswords(text), readers);
 
-/** Writes a value as indented JSON, without secrets. */
-export const writeJsonFile = (path: string, value: unknown, readers: Readers = 'owner'): void =>
-  writeExactFile(path, `${jsonWithoutSecrets(value, 2)}\n`, readers);
+/** Writes the `summary.json` of a report, without secrets. */
+export const writeSummary = (folder: string, summary: object, readers: Readers): void =>
+  writeExactFile(
+    join(folder, 'summary.json'),
+    `${jsonWithoutSecrets({ ...SUMMARY_MARK, ...summary }, 2)}\n`,
+    readers,
+  );
 
 /** Returns a parser for the options of commander. */
 export const outputFileOf =
@@ -139,7 +123,8 @@ export function reportFolder(path: string): string {
   if (there === null) checkFolder(path, nearestFolder(resolve(path)));
   else {
     checkWritable(path, path);
-    for (const [name, kind] of REPORT) outputFile(join(path, name), kind);
+    for (const name of readdirSync(path))
+      for (const [pattern, kind] of REPORT) if (pattern.test(name)) outputFile(join(path, name), kind);
   }
   return path;
 }
@@ -187,18 +172,3 @@ const reasonOf = (error: unknown): string => {
   const code = codeOf(error) ?? 'unknown error';
   return REASONS[code] ?? `it cannot be written (${code})`;
 };
-
-/** Returns the beginning of a file, or an empty text if the file is not readable. It may still be writable. */
-export function startOf(path: string): string {
-  try {
-    const file = openSync(path, 'r');
-    try {
-      const start = Buffer.alloc(START_BYTES);
-      return start.toString('latin1', 0, readSync(file, start, 0, START_BYTES, 0));
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return '';
-  }
-}

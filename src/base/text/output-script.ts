@@ -1,27 +1,22 @@
 /**
- * Writes the script of a failure. Users edit such scripts, so each one ends with a checksum, and a command that chooses the name itself
- * replaces only an unedited script.
+ * Writes the script of a failure. Users edit such scripts, so each one ends with a checksum, and a command replaces only an
+ * unedited script.
  *
  * @module
  */
 
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { extname } from 'node:path';
 import { type Readers, writeExactFile } from './output-file.ts';
+import { isSealed, sealed } from './output-kinds.ts';
 import { hideAllPasswords } from './secrets.ts';
-
-const sealed = (text: string): string =>
-  `${text}# checksum: ${createHash('sha256').update(text).digest('hex').slice(0, 8)}\n`;
 
 export const writeScriptFile = (path: string, text: string, readers: Readers): void =>
   writeExactFile(path, sealed(hideAllPasswords(text)), readers);
 
 function isReplaceable(path: string): boolean {
   if (!existsSync(path)) return true;
-  if (!statSync(path).isFile()) return false;
-  const text = readFileSync(path, 'utf8');
-  return text === sealed(text.slice(0, text.lastIndexOf('# checksum: ')));
+  return statSync(path).isFile() && isSealed(readFileSync(path, 'utf8'));
 }
 
 /** Returns `NAME.chaos`, or else `NAME-2.chaos` and so on: the first name that is not taken, and has no file with the user's work. */

@@ -6,8 +6,15 @@
  */
 
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { hasContent, reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.ts';
+import { basename, dirname, join } from 'node:path';
+import {
+  hasContent,
+  isOwnFile,
+  reportFolder,
+  writeOutputFile,
+  writeSummary,
+} from '../../base/text/output-file.ts';
+import { fieldsOf } from '../../base/text/output-kinds.ts';
 import { type JunitCase, writeJunit } from '../../harness/report/junit.ts';
 import {
   type ScriptResult,
@@ -20,10 +27,10 @@ import { makeDirectory } from '../../store/storage/disk/make-directory.ts';
 const PAGE = 'report.html';
 const SUMMARY = 'summary.json';
 
-const write = (directory: string, page: string, summary: unknown): void => {
+const write = (directory: string, page: string, summary: object): void => {
   makeDirectory(reportFolder(directory));
   writeOutputFile(join(directory, PAGE), page, 'umask');
-  writeJsonFile(join(directory, SUMMARY), summary, 'umask');
+  writeSummary(directory, summary, 'umask');
 };
 
 /** Returns folder names based on the scripts' names. A number is added to repeated names. */
@@ -37,10 +44,21 @@ const folderNames = (results: readonly ScriptResult[]): readonly string[] => {
   });
 };
 
-/** Removes the page and the summary of an earlier run. `reportFolder` refuses files that raftkv has not written. */
+function removeOwnFiles(directory: string): void {
+  for (const [name, kind] of [
+    [PAGE, 'page'],
+    [SUMMARY, 'summary'],
+  ] as const)
+    if (isOwnFile(join(directory, name), kind)) rmSync(join(directory, name));
+}
+
+/** Removes the pages and the summaries of an earlier run, also those of its single scripts. @throws like `reportFolder` */
 export function removeReport(directory: string): void {
-  const paths = [PAGE, SUMMARY].map(name => join(reportFolder(directory), name));
-  for (const path of paths.filter(hasContent)) rmSync(path);
+  const summary = join(reportFolder(directory), SUMMARY);
+  const { scripts } = hasContent(summary) ? fieldsOf(summary) : {};
+  for (const { report } of Array.isArray(scripts) ? scripts : [])
+    removeOwnFiles(join(directory, basename(dirname(String(report)))));
+  removeOwnFiles(directory);
 }
 
 export function writeRunJunit(directory: string, cases: readonly JunitCase[]): string {

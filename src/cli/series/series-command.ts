@@ -10,7 +10,7 @@ import { type ProgressLine, progressLine, SILENT, timeLeftText } from '../../bas
 import { holdVerdict, print, printJson } from '../../base/console/terminal.ts';
 import { BugWatch } from '../../base/text/bug-log.ts';
 import { count, grouped } from '../../base/text/count.ts';
-import { writeJsonFile, writeOutputFile } from '../../base/text/output-file.ts';
+import { writeOutputFile, writeSummary } from '../../base/text/output-file.ts';
 import { OutputFolder } from '../../base/text/output-folder.ts';
 import type { ExperimentName } from '../../harness/experiments.ts';
 import { runMetadataOf } from '../../harness/report/collect-metadata.ts';
@@ -214,7 +214,7 @@ function writeReport(folder: string, description: SeriesDescription, result: Ser
   const output = new OutputFolder(folder);
   // Plots of an earlier series must not stay beside the new results.
   for (const name of SERIES_FILES) output.remove(name);
-  writeJsonFile(join(folder, 'summary.json'), seriesJson(description, result), 'umask');
+  writeSummary(folder, seriesJson(description, result), 'umask');
   for (const [name, text] of [...seriesCsvFiles(result), ...seriesPlots(description, result)])
     output.write(name, text, 'umask');
   writeOutputFile(join(folder, 'report.html'), seriesPage(description, result), 'umask');

@@ -4,13 +4,8 @@
  * @module
  */
 import { join } from 'node:path';
-import {
-  hasContent,
-  outputFile,
-  type Readers,
-  startOf,
-  writeOutputFile,
-} from '../../base/text/output-file.ts';
+import { hasContent, outputFile, type Readers, writeOutputFile } from '../../base/text/output-file.ts';
+import { startOf } from '../../base/text/output-kinds.ts';
 import { escapeHtml } from './html.ts';
 
 export interface JunitCase {

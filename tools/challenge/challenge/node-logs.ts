@@ -3,13 +3,25 @@
  *
  * @module
  */
-import { cpSync, lstatSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { printError } from '../../../src/base/console/terminal.ts';
 import { messageOf } from '../../../src/base/text/errors.ts';
+import { hasContent, outputFile, reportFolder } from '../../../src/base/text/output-file.ts';
 
 export const LOG_FOLDER = 'node-logs';
 const STORE = 'store';
+
+const isLogName = (name: string): boolean => /^n\d+\.log$/.test(name);
+
+/** Like `reportFolder`, for a report with logs. Maelstrom gives its logs the same names, so only a report beside them shows whose they are. */
+export function reportFolderWithLogs(report: string): string {
+  const folder = join(reportFolder(report), LOG_FOLDER);
+  const hasReport = ['summary.json', 'report.html'].some(name => hasContent(join(report, name)));
+  if (!hasReport && existsSync(folder))
+    for (const name of readdirSync(folder).filter(isLogName)) outputFile(join(folder, name), null);
+  return report;
+}
 
 /** Copies the files into the folder of a report, and removes those of an earlier run. */
 export function keepLogs(logs: string, report: string): void {
@@ -17,7 +29,7 @@ export function keepLogs(logs: string, report: string): void {
   cpSync(logs, folder, { recursive: true });
   const current = readdirSync(logs);
   for (const name of readdirSync(folder))
-    if (/^n\d+\.log$/.test(name) && !current.includes(name)) rmSync(join(folder, name));
+    if (isLogName(name) && !current.includes(name)) rmSync(join(folder, name));
 }
 
 /** Copies the files to `store/WORKLOAD/TIME`, and points the link `store/latest` there. Does nothing if the nodes logged nothing. */

@@ -9,12 +9,13 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { RefusedOption } from '../../../src/base/console/cli-error.ts';
 import { found } from '../../../src/base/text/found.ts';
-import { outputFileOf, reportFolder } from '../../../src/base/text/output-file.ts';
+import { outputFileOf } from '../../../src/base/text/output-file.ts';
 import type { RandomFaultKind } from '../../../src/contract/faults/fault-kinds.ts';
 import { namesIn, wholeNumber } from '../../../src/flags/arguments.ts';
 import { traceFileOf } from '../../../src/flags/trace-output.ts';
 import { type NodeWorkloadName, WORKLOAD_NAMES } from '../../../src/harness/workloads/node-workload-names.ts';
 import type { LoggedKinds } from '../challenge/follow-trace.ts';
+import { reportFolderWithLogs } from '../challenge/node-logs.ts';
 import type { NodeTest } from '../challenge/node-test.ts';
 import { LEVEL_NAMES, type LevelName } from '../checkers/transactions/levels.ts';
 import { LATENCY_DISTRIBUTIONS, type Latency } from '../nodes/latency.ts';
@@ -158,7 +159,7 @@ export const withRunOptions = (command: Command): Command =>
     .option(
       '--report <directory>',
       'write report.html, summary.json and the history to this directory',
-      reportFolder,
+      reportFolderWithLogs,
     )
     .option('--history <file>', 'write the history to this file', outputFileOf('history'))
     .option(

@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { EXIT_FAILED, InvalidOperation } from '../../../src/base/console/cli-error.ts';
 import { print, printError, printJson } from '../../../src/base/console/terminal.ts';
 import { untilRejectionsSeen } from '../../../src/base/text/bug-log.ts';
-import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.ts';
+import { writeOutputFile, writeSummary } from '../../../src/base/text/output-file.ts';
 import { shellCommand } from '../../../src/base/text/shell.ts';
 import { makeDirectory } from '../../../src/store/storage/disk/make-directory.ts';
 import { findLab } from '../course/lab.ts';
@@ -149,5 +149,5 @@ function writeReport(folder: string, run: ScenesRun, summary: ScenesSummary): vo
     scenesPage(linksLab ? { ...run, lab: 'lab.html' } : run),
     'umask',
   );
-  writeJsonFile(join(folder, 'summary.json'), summary, 'umask');
+  writeSummary(folder, summary, 'umask');
 }

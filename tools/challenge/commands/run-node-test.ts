@@ -12,7 +12,8 @@ import { EXIT_FAILED } from '../../../src/base/console/cli-error.ts';
 import { progressLine, SILENT } from '../../../src/base/console/progress-line.ts';
 import { print, printError, printJson } from '../../../src/base/console/terminal.ts';
 import { untilRejectionsSeen } from '../../../src/base/text/bug-log.ts';
-import { writeJsonFile, writeOutputFile } from '../../../src/base/text/output-file.ts';
+import { writeOutputFile, writeSummary } from '../../../src/base/text/output-file.ts';
+import { writeScriptFile } from '../../../src/base/text/output-script.ts';
 import { shellCommand } from '../../../src/base/text/shell.ts';
 import { formatOperation } from '../../../src/harness/history/history.ts';
 import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workload-names.ts';
@@ -137,7 +138,7 @@ const writeSmaller = async (outcome: NodeTestResult, path: string, signal: Abort
   if (smallest === null) return printError('it did not fail again');
   const missing = unscriptable(smallest.test);
   if (missing !== null) return printError(`no script is written, because scripts cannot check ${missing}`);
-  writeOutputFile(path, scriptOf(smallest, path), 'umask');
+  writeScriptFile(path, scriptOf(smallest, path), 'umask');
   printError(shellCommand(['raftkv', 'run', path, '--node', smallest.test.program]));
 };
 
@@ -167,7 +168,7 @@ const keep = (outcome: NodeTestResult, { report, history }: TestFiles): void => 
   const { test, result } = outcome;
   if (path !== undefined) writeOutputFile(path, historyText(test.workload, result.calls));
   if (report === undefined) return;
-  writeJsonFile(join(report, 'summary.json'), summaryOf(outcome), 'umask');
+  writeSummary(report, summaryOf(outcome), 'umask');
 };
 
 /** Returns the history. For lin-kv, it has the format of `raftkv check`. */

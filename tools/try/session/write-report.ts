@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import {
   type Readers,
   writeExactFile,
-  writeJsonFile,
   writeOutputFile,
+  writeSummary,
 } from '../../../src/base/text/output-file.ts';
 import { jsonWithoutSecrets } from '../../../src/base/text/secrets.ts';
 import { runMetadataOf } from '../../../src/harness/report/collect-metadata.ts';
@@ -50,7 +50,7 @@ export function writeReport(
     const name = at === 0 ? 'calls.jsonl' : `calls-${at + 1}.jsonl`;
     writeExactFile(join(directory, name), lines.join(''), 'owner');
   }
-  writeJsonFile(join(directory, 'summary.json'), result, readers);
+  writeSummary(directory, result, readers);
   writeJunit(directory, 'raftkv try', [junitCaseOf(result)], readers);
 }
 
