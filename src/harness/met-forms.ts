@@ -14,6 +14,8 @@ export interface FormCounts {
   readonly known: number;
   /** The forms that the test has not met, also because the store lacks their commands. */
   readonly missed: readonly string[];
+  /** The number of missed races and drills that a fault or Ctrl-C has kept from running. */
+  readonly prevented: number;
   /** How often the median race or drill has run. */
   readonly medianRuns: number;
 }
@@ -34,19 +36,21 @@ export class MetForms {
   }
 
   /** @param rows how often each race and drill has run */
-  count(rows: readonly { readonly name: string; readonly calls: number }[]): FormCounts {
+  count(rows: readonly { readonly name: string; readonly calls: number }[], prevented = 0): FormCounts {
     const features = [...sampleCommands('', '').keys()];
     const missedRows = rows.filter(({ calls }) => calls === 0).map(({ name }) => name);
     return {
       known: features.length + rows.length,
       missed: [...features.filter(feature => !this.#features.has(feature)), ...missedRows],
+      prevented,
       medianRuns: rows.map(({ calls }) => calls).sort((a, b) => a - b)[rows.length >> 1] ?? 0,
     };
   }
 }
 
 /** Example: `met 331 of 333 forms of commands; a race or drill ran about 512 times`. */
-export function formsText({ known, missed, medianRuns }: FormCounts): string {
+export function formsText({ known, missed, prevented, medianRuns }: FormCounts): string {
   const runs = medianRuns === 0 ? '' : `; a race or drill ran about ${grouped(medianRuns)} times`;
-  return `met ${known - missed.length} of ${known} forms of commands${runs}`;
+  const byFaults = prevented === 0 ? '' : `, and missed ${prevented} because of faults`;
+  return `met ${known - missed.length} of ${known} forms of commands${byFaults}${runs}`;
 }

@@ -184,8 +184,12 @@ export const harmTexts = ({ evictedKeys, leftKeys }: TestResult): readonly (read
 ];
 
 /** Returns PASS, or FAIL or UNDECIDED with the reasons. */
-export const verdictLine = ({ ok, isUndecided, reasons }: TestResult): string =>
-  ok ? 'PASS' : `${isUndecided ? 'UNDECIDED' : 'FAIL'}: ${reasons.join('; ')}`;
+export function verdictLine({ ok, isUndecided, reasons, conversations }: TestResult): string {
+  const { prevented = 0, known } = conversations?.forms ?? {};
+  const missed = `the test missed ${prevented} of ${known} forms of commands`;
+  if (ok) return prevented === 0 ? 'PASS' : `PASS, but because of faults ${missed}`;
+  return `${isUndecided ? 'UNDECIDED' : 'FAIL'}: ${[...reasons, ...(prevented === 0 ? [] : [missed])].join('; ')}`;
+}
 
 export const titleLine = ({
   title,

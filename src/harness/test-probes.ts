@@ -74,7 +74,8 @@ export class TestProbes {
   }
 
   get forms(): FormCounts {
-    return this.#forms.count(this.#runner?.races?.counts ?? []);
+    const { counts = [], unplayed = 0 } = this.#runner?.races ?? {};
+    return this.#forms.count(counts, unplayed);
   }
 
   get hasScenes(): boolean {
@@ -100,10 +101,11 @@ export class TestProbes {
     if (this.#plan !== null && this.hasScenes) this.#runner ??= new ProbeRunner(this.#plan);
   }
 
-  /** Adds many conversations and large races to the probes, until `isOver`. */
+  /** Adds many conversations and large races to the probes, until `isOver`. The races then finish their first pass. */
   async converse(isOver: () => boolean): Promise<void> {
     this.#runner?.race(this.maxConversations, isOver);
     await this.#runner?.converse(this.maxConversations, isOver);
+    await this.#runner?.finishPass(() => this.#load.isStopped);
   }
 
   async #survey(wanted: readonly AnyWorkloadName[]): Promise<void> {

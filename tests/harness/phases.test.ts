@@ -12,6 +12,7 @@ import { lifecycleDetail } from '../../src/cluster/supervisor/lifecycle-detail.t
 import type { TestControls } from '../../src/contract/faults/controls.ts';
 import { runExperiment } from '../../src/harness/experiments.ts';
 import { parseHistory } from '../../src/harness/history/history.ts';
+import { DRILLS } from '../../src/harness/probes/races/right-replies.ts';
 import { lackTexts, verdictLine } from '../../src/harness/summary.ts';
 import { type TestResult, TestRun } from '../../src/harness/test-run.ts';
 import type { AnyWorkloadName } from '../../src/harness/workloads/workload-names.ts';
@@ -92,6 +93,22 @@ test('no probe runs while the speed is measured, probes then meet the load, and 
   assert.not(speed.byOperation.some(({ op }) => op === 'incr'));
   assert.equal([reads.ok + writes.ok, measurements.toMs], [measurements.ok, phase.fromMs]);
   assert.is(conversations?.played, startsOf('probe/conversation/store').length);
+});
+
+test('a short test runs each drill, and its verdict counts the forms that only faults have spoiled', async () => {
+  const runWith = (answer: string) =>
+    runTest('static', answering(/^SINTERCARD /, answer), ['locks', 'transactions']);
+  const lacking = await runWith("-ERR unknown command 'SINTERCARD'\r\n");
+  const drills = DRILLS.map(({ lines }) => lines.join('; '));
+  const missed = lacking.conversations?.forms?.missed.filter(form => drills.includes(form));
+  assert.equal(
+    [verdictLine(lacking), missed],
+    ['PASS', drills.filter(drill => drill.includes('SINTERCARD '))],
+  );
+  assert.match(
+    verdictLine(await runWith('-CLUSTERDOWN no leader\r\n')),
+    /^PASS, but because of faults the test missed [1-9] of \d+ forms of commands$/,
+  );
 });
 
 test('a store is UNDECIDED if a common command fails or hangs', async () => {

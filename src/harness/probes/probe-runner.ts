@@ -48,6 +48,8 @@ const FIRST_PASS_FACTOR = 4;
 /** Pause after a failure. Without it, a short outage would fail more conversations than a healthy store completes in several seconds. */
 const REST_AFTER_FAILURE_MS = 500;
 const CROWD_STEP_MS = 10;
+/** The test stops waiting for the first pass if faults have spoiled every row for this long beyond a call's timeout. */
+const PASS_PATIENCE_MS = 4_000;
 
 export class ProbeRunner {
   /** The keys that their probes could not delete for certain. */
@@ -63,6 +65,8 @@ export class ProbeRunner {
   readonly #tasks: Promise<void>[] = [];
   /** Set when the grace period after the end of the test is over. The running conversations then send no further command. */
   #isOverdue = false;
+  /** When a large race or a drill last ended without a fault. */
+  #racedAtNs = 0;
   #running = 0;
   #isStopping = false;
 
@@ -107,15 +111,23 @@ export class ProbeRunner {
     }
   }
 
-  /** Starts large races, which run until `isOver`. */
+  /** Starts large races, which run until `isOver`. After that, only the rows that have not run yet go on. */
   race(maxConversations: number, isOver: () => boolean): void {
     const { workloads, store } = this.#options;
     if (!scenesFor(workloads, store.kind).some(({ name }) => name === RACE_SCENE)) return;
     const races = new LargeRaces();
     this.races = races;
+    this.#racedAtNs = this.#site.nowNs();
     const lanes = maxConversations / CONVERSATIONS_PER_RACE;
     for (let lane = 0; lane < FIRST_PASS_FACTOR * lanes; lane++)
       this.#keep(this.#repeatRaces(races, lane, () => isOver() || (lane >= lanes && !races.isInFirstPass)));
+  }
+
+  /** Waits until each race and drill has run once, so that a short test or a slow store skips none. */
+  async finishPass(isInterrupted: () => boolean): Promise<void> {
+    const { nowNs, sleep, pool } = this.#site;
+    const hasHope = (): boolean => (nowNs() - this.#racedAtNs) / 1e6 < pool.timeoutMs + PASS_PATIENCE_MS;
+    while ((this.races?.unplayed ?? 0) > 0 && hasHope() && !isInterrupted()) await sleep(STEP_MS);
   }
 
   /** Starts no further probe. Resolves when all calls are recorded. */
@@ -143,10 +155,14 @@ export class ProbeRunner {
   async #repeatRaces(races: LargeRaces, lane: number, isOver: () => boolean): Promise<void> {
     const { seed, prefix, nowNs } = this.#options;
     const random = new LoadRandom(seed, FIRST_RACE_STREAM + lane);
-    while (!isOver() && !this.#isStopping) {
+    while (!this.#isStopping) {
       const probe = new Probe(RACE_SCENE, `${prefix}:${RACE_SCENE}:${races.started}`, this.#site, random);
+      const scene = isOver() ? races.nextUnplayed() : races.next();
+      if (scene === null) return;
       const startNs = nowNs();
-      if ((await this.#play(races.next(), probe)) === null) await this.#rest(REST_AFTER_FAILURE_MS);
+      const writeMs = await this.#play(scene, probe);
+      if (!probe.hasMetFault) this.#racedAtNs = nowNs();
+      if (writeMs === null || probe.hasMetFault) await this.#rest(REST_AFTER_FAILURE_MS);
       races.ended((nowNs() - startNs) / 1e6);
     }
   }

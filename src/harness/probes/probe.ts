@@ -36,6 +36,8 @@ export class Probe {
   readonly name: string;
   /** Whether a write that is not among the operations may still take effect. */
   mayWriteLate = false;
+  /** Whether a command of a race or drill has failed for a cause that may pass, such as a timeout. */
+  hasMetFault = false;
   readonly #scene: string;
   readonly #clients: ProbeClient[] = [];
   #lastNs = 0;

@@ -43,26 +43,47 @@ const ROWS: readonly Row[] = [
   .map(({ row }) => row);
 
 /**
- * Goes through the tables again and again, so that each row gets about the same number of calls. The first pass is narrow, so that a short test
- * and a slow store still meet every row.
+ * Goes through the tables again and again, so that each row gets about the same number of calls. The first pass is narrow, because a test
+ * does not end before that pass.
  */
 export class LargeRaces {
   started = 0;
   /** How often each row has run. */
   readonly counts = ROWS.map(({ name }) => ({ name, calls: 0 }));
+  readonly #unplayed = new Set(ROWS.keys());
+  readonly #running: number[] = [];
   #width = FIRST_WIDTH;
 
   get isInFirstPass(): boolean {
     return this.started < ROWS.length;
   }
 
+  /** The number of rows that have not run yet, apart from those whose commands the store rejects. */
+  get unplayed(): number {
+    return this.#unplayed.size;
+  }
+
   next(): Scene {
-    const width = this.isInFirstPass ? 1 : Math.round(this.#width);
-    const at = this.started++ % ROWS.length;
+    return this.#sceneOf(this.started % ROWS.length, this.isInFirstPass ? 1 : Math.round(this.#width));
+  }
+
+  /** Returns a row that has not run yet, or null if all such rows are running. */
+  nextUnplayed(): Scene | null {
+    const at = this.#unplayed.values().find(row => !this.#running.includes(row));
+    return at === undefined ? null : this.#sceneOf(at, 1);
+  }
+
+  #sceneOf(at: number, width: number): Scene {
     const [row, count] = [ROWS[at] as Row, this.counts[at] as { calls: number }];
+    this.started++;
+    this.#running.push(at);
     const play = async (probe: Probe): Promise<void> => {
       const calls = await row.play(probe, width);
       count.calls += calls;
+      this.#running.splice(this.#running.indexOf(at), 1);
+      // A row that a fault has spoiled waits behind the others.
+      if (this.#unplayed.delete(at) && calls === 0 && (probe.hasMetFault || probe.site.isStopping()))
+        this.#unplayed.add(at);
     };
     return { play, check: checkRace };
   }

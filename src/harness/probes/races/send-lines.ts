@@ -20,6 +20,12 @@ const ABOUT_DATA = /no such key|wrongtype|not an integer|index out of range/i;
 /** `SCAN` walks through the keys of other programs too. On a server with more of them, its race ends without a verdict. */
 const MAX_PAGES = 200;
 
+/** With these errors, a store rejects the command itself, and would do so again. */
+const ABOUT_COMMAND = /^(?:ERR|WRONGTYPE|NOPERM|CROSSSLOT|EXECABORT)\b/;
+
+const isFault = (outcome: CommandOutcome): boolean =>
+  outcome.kind === 'unknown' || (outcome.kind === 'failed' && !ABOUT_COMMAND.test(outcome.error.message));
+
 /** Returns undefined for a failure, which says nothing about the race. */
 function replyOf(outcome: CommandOutcome, name: string | undefined): PlainReply | undefined {
   if (outcome.kind === 'unknown') return undefined;
@@ -36,6 +42,7 @@ async function send(
   commands: Line['commands'],
 ): Promise<readonly PlainReply[] | null> {
   const outcomes = await client.pipeline(commands);
+  probe.hasMetFault ||= outcomes === null || outcomes.some(isFault);
   if (outcomes === null) return null;
   probe.mayWriteLate ||= outcomes.some(({ kind }) => kind === 'unknown');
   const replies = outcomes.map((outcome, at) => replyOf(outcome, commands[at]?.[0]));
