@@ -13,6 +13,7 @@ import { keyPlaces } from './execution/key-places.ts';
 import { DEFAULT_LIMITS, keyTooLong, type Limits, valueTooLong } from './limits.ts';
 import { parseInteger } from './numbers/integer.ts';
 import { NOT_AN_INTEGER, unknownCommand, wrongArity } from './replies/error-replies.ts';
+import { limitError } from './replies/limit-errors.ts';
 import { type ErrorReply, error } from './replies/reply.ts';
 
 const NESTED_ONCE = error('ERR RAFT.ONCE cannot be nested');
@@ -34,12 +35,16 @@ function checkSizes(command: Command, args: readonly Argument[], limits: Limits)
     const bytes = args[at]?.length ?? 0;
     // Only a long argument needs the slower check whether it is a key.
     if (bytes > limits.keyBytes && isKey(command, args, at)) {
-      return keyTooLong(bytes, limits);
+      return limitError(`${keyTooLong(bytes, limits).text} (max_key_bytes)`);
     }
-    if (bytes > limits.valueBytes) return valueTooLong(bytes, limits);
+    if (bytes > limits.valueBytes) return valueRefusal(bytes, limits);
   }
   return null;
 }
+
+/** Names the setting, unlike the error of a script, which is a replicated result. */
+export const valueRefusal = (bytes: number, limits: Limits): ErrorReply =>
+  limitError(`${valueTooLong(bytes, limits).text} (max_value_bytes)`);
 
 /** `at` is the position among the arguments, starting with 0. */
 function isKey(command: Command, args: readonly Argument[], at: number): boolean {

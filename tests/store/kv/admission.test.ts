@@ -35,8 +35,8 @@ test('commands are found by name in any case, and by opcode', () => {
 
 test('keys and values have limits of their own, wherever they stand', () => {
   const refusal = (name: string, ...args: string[]) => checkCommand(named(name), args, LIMITS)?.text ?? null;
-  const keyError = 'ERR key of 5 bytes exceeds the limit of 4 bytes';
-  const valueError = 'ERR value of 9 bytes exceeds the limit of 8 bytes';
+  const keyError = 'ERR key of 5 bytes exceeds the limit of 4 bytes (max_key_bytes)';
+  const valueError = 'ERR value of 9 bytes exceeds the limit of 8 bytes (max_value_bytes)';
   assert.is(refusal('set', 'abcd', '12345678'), null);
   assert.is(refusal('set', 'abcde', '1'), keyError);
   assert.is(refusal('set', 'abcd', '123456789'), valueError);

@@ -1,5 +1,5 @@
 /**
- * Limits for the input that the parser holds. A client that exceeds them loses its connection.
+ * Limits for the input that the parser holds.
  *
  * @module
  */
@@ -13,6 +13,11 @@ export interface ParserLimits {
   readonly arguments: number;
   /** Longest inline command, in bytes. */
   readonly inlineBytes: number;
+  /**
+   * The parser skips a command that exceeds one of the first three limits, unless an argument is longer than this. If this is absent, or the
+   * argument is longer, the client loses its connection.
+   */
+  readonly skippedBulkBytes?: number;
 }
 
 /** Size that each argument counts in addition to its bytes, so that a million empty arguments also count. */
@@ -23,6 +28,8 @@ export const DEFAULT_PARSER_LIMITS: ParserLimits = {
   frameBytes: 32 * 1024 * 1024,
   arguments: 1024 * 1024,
   inlineBytes: 64 * 1024,
+  // Redis closes the connection at this size too.
+  skippedBulkBytes: 512 * 1024 * 1024,
 };
 
 /** Limits for clients that have not authenticated yet. As in Redis, they are sufficient for AUTH and HELLO. */

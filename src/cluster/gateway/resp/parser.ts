@@ -16,6 +16,7 @@ import { shrinkable } from '../../../store/thresholds.ts';
 import { splitInline } from './inline.ts';
 import { ARGUMENT_OVERHEAD_BYTES, DEFAULT_PARSER_LIMITS, type ParserLimits } from './limits.ts';
 import { ProtocolError, showByte } from './protocol-error.ts';
+import { type Excess, skippedCommand } from './skipped-command.ts';
 
 const CR = 13;
 const LF = 10;
@@ -29,6 +30,8 @@ const INCOMPLETE = -2;
 const NO_WORDS: string[] = new Array<string>(0);
 /** Maximum number of digits in a length. All numbers of this size are exact in JavaScript; longer ones are invalid input. */
 const MAX_LENGTH_DIGITS = 15;
+/** Redis accepts this many arguments. */
+const MAX_SKIPPED_ARGUMENTS = 2 ** 31 - 1;
 /** Up to this number of arguments, the array of a command has its full length from the start, because a growing array over-allocates. */
 let MANY_WORDS = 64;
 let FIRST_BULK_BUFFER_BYTES = 4096;
@@ -68,6 +71,10 @@ export class RequestParser {
   #frameBytes = 0;
   #bulkLength = INCOMPLETE;
   #partial: PartialBulk | null = null;
+  /** Why the parser skips the rest of the current command. Null if it keeps the command. */
+  #excess: Excess | null = null;
+  /** Number of bytes of the current argument that the parser has yet to skip. */
+  #bytesToSkip = 0;
 
   constructor(limits: ParserLimits = DEFAULT_PARSER_LIMITS) {
     this.limits = limits;
@@ -86,7 +93,8 @@ export class RequestParser {
    * @throws ProtocolError like `next`
    */
   feed(chunk: Buffer): void {
-    let start = 0;
+    let start = Math.min(this.#bytesToSkip, chunk.length);
+    this.#bytesToSkip -= start;
     if (this.#partial !== null) {
       start = this.#fill(this.#partial, chunk);
       if (this.#partial !== null) return;
@@ -104,7 +112,7 @@ export class RequestParser {
    * @throws ProtocolError if the input is invalid; the parser cannot read the rest of the stream after that
    */
   next(): string[] | null {
-    if (this.#partial !== null) return null;
+    if (this.#partial !== null || this.#bytesToSkip > 0) return null;
     for (;;) {
       const betweenCommands = this.#missing === 0 && this.#wordCount === 0;
       if (betweenCommands) {
@@ -126,13 +134,13 @@ export class RequestParser {
   #beginArray(): boolean {
     const count = this.#length('multibulk length');
     if (count === INCOMPLETE) return false;
-    if (count > this.limits.arguments) {
-      throw new ProtocolError(
-        `invalid multibulk length (${count} arguments, limit ${this.limits.arguments})`,
-      );
-    }
     this.#missing = Math.max(count, 0);
     this.#words = new Array<string>(Math.min(this.#missing, MANY_WORDS));
+    const maxCount = this.limits.arguments;
+    if (count <= maxCount) return true;
+    if (this.limits.skippedBulkBytes === undefined || count > MAX_SKIPPED_ARGUMENTS)
+      throw new ProtocolError(`invalid multibulk length (${count} arguments, limit ${maxCount})`);
+    this.#skipCommand({ limit: 'arguments', count, maxCount });
     return true;
   }
 
@@ -148,7 +156,8 @@ export class RequestParser {
         const length = this.#length('bulk length');
         if (length === INCOMPLETE) return false;
         this.#checkBulk(length);
-        this.#bulkLength = length;
+        if (this.#excess === null) this.#bulkLength = length;
+        else if (!this.#skipBulk(length)) return false;
       }
       const end = this.#position + this.#bulkLength;
       if (end + 2 > this.#text.length) {
@@ -179,29 +188,51 @@ export class RequestParser {
   }
 
   #push(argument: string): void {
-    this.#words[this.#wordCount++] = argument;
+    if (this.#excess === null) this.#words[this.#wordCount] = argument;
+    this.#wordCount++;
     this.#missing--;
     this.#bulkLength = INCOMPLETE;
   }
 
   /** Returns the arguments of the complete command, and drops all references that would keep a chunk in memory. */
   #takeWords(): string[] {
-    const words = this.#words;
+    const words = this.#excess === null ? this.#words : skippedCommand(this.#excess);
+    this.#excess = null;
     this.#words = NO_WORDS;
     this.#wordCount = 0;
     return words;
   }
 
   #checkBulk(length: number): void {
-    if (length < 0 || length > this.limits.bulkBytes) {
+    const { bulkBytes, frameBytes, skippedBulkBytes } = this.limits;
+    if (length < 0 || (length > bulkBytes && length > (skippedBulkBytes ?? 0))) {
       throw new ProtocolError(
-        `invalid bulk length (argument ${this.#wordCount + 1} has ${length} bytes, limit ${this.limits.bulkBytes})`,
+        `invalid bulk length (argument ${this.#wordCount + 1} has ${length} bytes, limit ${bulkBytes})`,
       );
     }
+    if (this.#excess !== null) return;
     this.#frameBytes += length + ARGUMENT_OVERHEAD_BYTES;
-    if (this.#frameBytes > this.limits.frameBytes) {
-      throw new ProtocolError(`command too long (limit ${this.limits.frameBytes} bytes)`);
+    if (length > bulkBytes) this.#skipCommand({ limit: 'argument', bytes: length });
+    else if (this.#frameBytes > frameBytes) {
+      if (skippedBulkBytes === undefined)
+        throw new ProtocolError(`command too long (limit ${frameBytes} bytes)`);
+      this.#skipCommand({ limit: 'command', maxBytes: frameBytes });
     }
+  }
+
+  #skipCommand(excess: Excess): void {
+    this.#excess = excess;
+    this.#words = NO_WORDS;
+    this.#frameBytes = 0;
+  }
+
+  /** Skips the bytes of an argument, and leaves its CRLF to be read like that of an empty argument. Returns false if more bytes are needed. */
+  #skipBulk(length: number): boolean {
+    const skipped = Math.min(length, this.#text.length - this.#position);
+    this.#position += skipped;
+    this.#bytesToSkip = length - skipped;
+    this.#bulkLength = 0;
+    return this.#bytesToSkip === 0;
   }
 
   /** Reads `<marker><integer>CRLF` at the current position. If the line is incomplete, the position stays the same. */

@@ -38,14 +38,29 @@ test('a key or value over its limit is an error that says so; the connection goe
   withGateway({ limits: { sizes: { keyBytes: 100, valueBytes: 1000 } } }, async server => {
     const client = await RawClient.open(server.port);
     client.command('SET', 'k'.repeat(101), 'v');
-    await client.expect('-ERR key of 101 bytes exceeds the limit of 100 bytes\r\n');
+    await client.expect('-ERR key of 101 bytes exceeds the limit of 100 bytes (max_key_bytes)\r\n');
     client.command('SET', 'k', 'v'.repeat(1001));
-    await client.expect('-ERR value of 1001 bytes exceeds the limit of 1000 bytes\r\n');
+    await client.expect('-ERR value of 1001 bytes exceeds the limit of 1000 bytes (max_value_bytes)\r\n');
     client.command('SET', 'k'.repeat(100), 'v'.repeat(1000));
     await client.expect('+OK\r\n');
     client.command('APPEND', 'k'.repeat(100), 'v');
     await until('an error', () => client.received.startsWith('-ERR'));
     client.close();
+  }));
+
+test('a value above 8 MiB fails only its own command or transaction', () =>
+  withGateway({}, async server => {
+    using client = await RawClient.open(server.port);
+    const large = ['SET', 'k', 'x'.repeat(10_000_000)];
+    const refusal = '-ERR value of 10000000 bytes exceeds the limit of 8388608 bytes (max_value_bytes)\r\n';
+    const incr = ['INCR', 'n'];
+    client.send([incr, large, incr, ['MULTI'], incr, large, ['EXEC'], incr].map(encode).join(''));
+    await client.expect(`:1\r\n${refusal}:2\r\n+OK\r\n+QUEUED\r\n${refusal}`);
+    await client.expect('-EXECABORT Transaction discarded because of previous errors.\r\n:3\r\n');
+    client.send([['RPUSH', 'l', ...Array(5).fill('x'.repeat(7_000_000))], incr].map(encode).join(''));
+    await client.expect(
+      '-ERR command exceeds the limit of 33554432 bytes (at least twice max_value_bytes)\r\n:4\r\n',
+    );
   }));
 
 test('a client that announces 4 GB is told and closed', () =>

@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { DEFAULT_PARSER_LIMITS, type ParserLimits } from '../../../../src/cluster/gateway/resp/limits.ts';
 import { RequestParser } from '../../../../src/cluster/gateway/resp/parser.ts';
 import { ProtocolError } from '../../../../src/cluster/gateway/resp/protocol-error.ts';
+import { excessOf } from '../../../../src/cluster/gateway/resp/skipped-command.ts';
 
 const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
 
@@ -88,7 +89,7 @@ test('every malformed frame is refused with what was wrong', () => {
     ['*1 \r\n', /invalid multibulk length \(unexpected ' '\)/],
     ['*1\rX', /CR without LF/],
     ['*99999999999999999999\r\n', /too large/],
-    ['*1048577\r\n', /invalid multibulk length \(1048577 arguments, limit 1048576\)/],
+    ['*2147483648\r\n', /invalid multibulk length \(2147483648 arguments, limit 1048576\)/],
     ['*1\r\n:5\r\n', /expected '\$', got ':'/],
     ['*1\r\n\x00', /expected '\$', got '\\x00'/],
     ['*1\r\n$-1\r\n', /invalid bulk length/],
@@ -118,6 +119,30 @@ test('limits on argument count, argument, frame and inline length are kept', () 
   assert.equal(parse('12345678\n', limits), [['12345678']]);
   assert.match(refusal('123456789\n', limits), /too big inline request \(limit 8 bytes\)/);
   assert.match(refusal('123456789', limits), /too big inline request/);
+});
+
+test('a command above a limit is skipped without its bytes, wherever the stream is cut', () => {
+  const limits = { bulkBytes: 10, frameBytes: 70, arguments: 4, inlineBytes: 8, skippedBulkBytes: 40 };
+  const cases = [
+    [['SET', encode(['DEL', 'k']), 'x'], { limit: 'argument', bytes: 20 }],
+    [['a', 'b', 'c', 'd', ''], { limit: 'arguments', count: 5, maxCount: 4 }],
+    [['12345', '12345', '12345', '12345'], { limit: 'command', maxBytes: 70 }],
+  ] as const;
+  for (const [words, excess] of cases) {
+    const whole = bytes(encode(['A']) + encode(words) + encode(['B']));
+    const cuts = Array.from(whole.keys(), cut => [whole.subarray(0, cut), whole.subarray(cut)]);
+    for (const chunks of [...cuts, Array.from(whole, byte => Buffer.of(byte))]) {
+      const commands = parseChunks(chunks, limits).map(command => excessOf(command) ?? command);
+      assert.equal(commands, [['A'], excess, ['B']]);
+    }
+  }
+  assert.match(refusal('*1\r\n$41\r\n', limits), /argument 1 has 41 bytes/);
+  assert.match(refusal(`*1\r\n$11\r\n${'x'.repeat(13)}`, limits), /without CRLF/);
+  const parser = new RequestParser();
+  parser.feed(bytes(`*2\r\n$3\r\nSET\r\n$500000000\r\n${'x'.repeat(60_000)}`));
+  assert.is(parser.next(), null);
+  parser.feed(Buffer.alloc(1_000_000));
+  assert.equal([parser.next(), parser.heldBytes], [null, 0]);
 });
 
 test('an announced 8 MiB argument takes memory only as it arrives', () => {
