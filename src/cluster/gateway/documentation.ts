@@ -43,7 +43,7 @@ A client can have 1000 prefixes.
 
 \`__keyspace@0__:KEY\` and \`__keyevent@0__:EVENT\` report the changes that the client's node applies. A node that installs a snapshot disconnects its subscribers. Until you set \`notify-keyspace-events\` at that node, all classes but \`keymiss\` are on, and only channels and patterns that begin with \`__key\` get them.
 
-\`__cluster__:leader\`, \`__cluster__:crash\` … give admins the cluster's events as JSON. A pattern must begin with \`__cluster\` to match them, and with \`+\` to match \`+switch-master\`.
+\`__cluster__:leader\`, \`__cluster__:crash\` … give admins the cluster's events as JSON. A pattern must begin with \`__cluster\` to match them.
 `;
 
 interface Section {

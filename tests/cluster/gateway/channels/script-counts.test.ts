@@ -87,7 +87,7 @@ test(
 );
 
 test(
-  'a pattern gets key events only if it names them or someone has asked, and never the events of the cluster',
+  'a pattern gets key events only if it names them or someone has asked, and of the cluster only a new leader',
   inCluster(async ({ cluster, leader, follower, connect }) => {
     const listen = async (...patterns: string[]): Promise<Set<string>> => {
       const [client, channels] = [await connect(follower), new Set<string>()];
@@ -103,12 +103,12 @@ test(
     await writer.multi().set('k', 'v').publish('news', 'x').exec();
     await cluster.kill(leader);
     await sleep(3000);
-    assert.deepEqual([...relay], ['news']);
+    assert.deepEqual([...relay], ['news', '+switch-master']);
     assert.deepEqual([...named], ['__keyevent@0__:set', '+switch-master', '__cluster__:leader']);
     await writer.config('SET', 'notify-keyspace-events', 'AE');
     await writer.del('k');
     await sleep(100);
-    assert.deepEqual([...relay], ['news', '__keyevent@0__:del']);
+    assert.deepEqual([...relay], ['news', '+switch-master', '__keyevent@0__:del']);
   }),
 );
 
