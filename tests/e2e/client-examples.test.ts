@@ -10,9 +10,12 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../src/base/config/load-config.ts';
 import { type Cluster, startCluster } from '../../src/index.ts';
+import { freePorts } from '../helpers/free-ports.ts';
 import { HANG_MS } from '../helpers/hang-limit.ts';
 import { casesOf } from '../helpers/long-form.ts';
+import { needsPosix } from '../helpers/needs-posix.ts';
 import { eventually } from '../helpers/serve.ts';
+import { ALL, addressOf, ThreeHosts } from './three-hosts.ts';
 
 const test = suite('examples for clients');
 const manual = readFileSync(shippedFile('docs/develop/clients.md'), 'utf8');
@@ -32,11 +35,28 @@ async function start(): Promise<void> {
 test.before(start);
 test.after(() => cluster.stop());
 
-/** Returns an example with the ports of this cluster. */
-function exampleNamed(name: string): string {
+type Addresses = (code: string) => string;
+
+const ofCluster: Addresses = code =>
+  code.replace(/\b500([123])\b/g, (_, node: string) => String(ports[Number(node) - 1]));
+
+/** The examples have one address and three ports. Three hosts have three addresses and one port. */
+const ofHosts =
+  (port: number, hosts: readonly number[]): Addresses =>
+  code =>
+    code
+      .replace(
+        /"127\.0\.0\.1", 500([123])/g,
+        (_, at: string) => `"${addressOf(hosts[Number(at) - 1] ?? 0)}", ${port}`,
+      )
+      .replace('[5001, 5002, 5003]', JSON.stringify(hosts.map(addressOf)))
+      .replace("host: '127.0.0.1', port", `host: port, port: ${port}`)
+      .replace("'127.0.0.1', $port", `$port, ${port}`);
+
+function exampleNamed(name: string, withAddresses = ofCluster): string {
   const code = new RegExp(`<!-- example: ${name} -->\\n\`\`\`\\w+\\n([\\s\\S]*?)\`\`\``).exec(manual)?.[1];
   if (code === undefined) throw new Error(`docs/develop/clients.md has no example ${name}`);
-  return code.replace(/\b500([123])\b/g, (_, node: string) => String(ports[Number(node) - 1]));
+  return withAddresses(code);
 }
 
 function outputOf(program: string, ending: string, code: string): string {
@@ -74,7 +94,7 @@ interface Writer {
   readonly example: string;
   /** The program, and its flags before the code. */
   readonly command: readonly string[];
-  /** The loop replaces the example from this text on. It prints a dot for each write. */
+  /** The loop replaces the example from this text on. It writes rising numbers to the key `KEY`, and prints a dot for each. */
   readonly from: string;
   readonly loop: string;
 }
@@ -82,8 +102,8 @@ interface Writer {
 const IN_NODE = {
   command: [process.execPath, '--input-type=module', '-e'],
   from: 'await redis.set',
-  loop: `for (;; await new Promise(done => setTimeout(done, 200)))
-    await redis.set('city', 'Oslo').then(() => process.stdout.write('.'), console.error);`,
+  loop: `for (let n = 1; ; n++, await new Promise(done => setTimeout(done, 200)))
+    await redis.set('KEY', String(n)).then(() => process.stdout.write('.'), console.error);`,
 };
 
 const inPython = (python: string): readonly Writer[] => [
@@ -92,8 +112,9 @@ const inPython = (python: string): readonly Writer[] => [
     command: [python, '-uc'],
     from: 'store.set',
     loop: `import redis, time
-while not time.sleep(0.2):
-    try: store.set("city", "Oslo"); print(end=".")
+for n in range(1, 10000):
+    time.sleep(0.2)
+    try: store.set("KEY", n); print(end=".")
     except redis.RedisError: pass`,
   },
   {
@@ -101,7 +122,7 @@ while not time.sleep(0.2):
     command: [python, '-uc'],
     from: 'print(once',
     loop: `for n in range(1, 10000):
-    assert once(n, "INCR", f"count{session}") == n
+    assert once(n, "INCR", "KEY") == n
     print(end="."); time.sleep(0.2)`,
   },
 ];
@@ -110,9 +131,9 @@ const IN_PHP: Writer = {
   example: 'php',
   command: ['php', '-r'],
   from: '$redis = connectToMaster',
-  loop: `for (;; usleep(200000)) try {
+  loop: `for ($n = 1; ; $n++, usleep(200000)) try {
     $redis ??= connectToMaster();
-    if ($redis->set('city', 'Oslo')) echo '.'; else $redis = null;
+    if ($redis->set('KEY', $n)) echo '.'; else $redis = null;
   } catch (RedisException) { $redis = null; }`,
 };
 
@@ -125,11 +146,17 @@ const WRITERS: readonly Writer[] = [
   ...(withPhp === test ? [IN_PHP] : []),
 ];
 
-function startWriter({ example, command: [program = '', ...flags], from, loop }: Writer) {
-  const [setUp, rest] = exampleNamed(example).replace('<?php', '').split(from);
+function startWriter(
+  { example, command: [program = '', ...flags], from, loop }: Writer,
+  addresses: Addresses,
+) {
+  const name = `${example} in ${program}`;
+  const [setUp, rest] = exampleNamed(example, addresses).replace('<?php', '').split(from);
   assert.ok(rest, `${example} has no "${from}"`);
-  const child = spawn(program, [...flags, `${setUp}${loop}`], { cwd: import.meta.dirname });
-  const writer = { name: `${example} in ${program}`, child, writes: 0, errors: '' };
+  const child = spawn(program, [...flags, `${setUp}${loop.replace('KEY', name)}`], {
+    cwd: import.meta.dirname,
+  });
+  const writer = { name, child, writes: 0, errors: '' };
   child.stdout.on('data', (dots: Buffer) => {
     writer.writes += dots.length;
   });
@@ -160,7 +187,7 @@ for (const fault of casesOf(FAULTS, 1)) {
       async () => (await cluster.execute('transfer 0')).kind === 'done' || undefined,
     );
     await cluster.waitForConverged({ timeoutMs: HANG_MS });
-    const writers = WRITERS.map(startWriter);
+    const writers = WRITERS.map(writer => startWriter(writer, ofCluster));
     try {
       await Promise.all(writers.map(writesAgain));
       assert.is((await cluster.execute(fault)).kind, 'done');
@@ -173,5 +200,44 @@ for (const fault of casesOf(FAULTS, 1)) {
     }
   });
 }
+
+needsPosix(test, 'it needs SIGSTOP')(
+  'each example leaves a frozen leader, and no value goes back when that leader wakes',
+  async () => {
+    const port = await freePorts(10);
+    const hosts = new ThreeHosts(port, ['election_timeout_start: 1', 'election_timeout_end: 1.5']);
+    const writers: ReturnType<typeof startWriter>[] = [];
+    const valuesAt = async (host: number): Promise<readonly number[]> => {
+      await hosts.write(host, 3);
+      const values = await eventually('the values', () =>
+        hosts.ask(host, 'MGET', ...writers.map(({ name }) => name)),
+      );
+      return (values as string[]).map(Number);
+    };
+    try {
+      for (const host of ALL) hosts.launch(host);
+      await hosts.settle();
+      const leader = await hosts.leader();
+      const addresses = ofHosts(
+        port,
+        ALL.map(at => (leader + at) % 3),
+      );
+      writers.push(...WRITERS.map(writer => startWriter(writer, addresses)));
+      await Promise.all(writers.map(writesAgain));
+      hosts.signal(leader, 'SIGSTOP');
+      await Promise.all(writers.map(writesAgain));
+      // A writer that goes on would hide a stale write. A stopped one also keeps its sockets open.
+      for (const { child } of writers) child.kill('SIGSTOP');
+      const before = await valuesAt((leader + 1) % 3);
+      hosts.signal(leader, 'SIGCONT');
+      const after = await valuesAt(leader);
+      for (const [at, { name }] of writers.entries())
+        assert.ok((after[at] ?? 0) >= (before[at] ?? 1), `${name}: ${before[at]} has become ${after[at]}`);
+    } finally {
+      for (const { child } of writers) child.kill('SIGKILL');
+      await hosts.close();
+    }
+  },
+);
 
 test.run();

@@ -47,6 +47,18 @@ export class ThreeHosts {
     await Promise.all(hosts.map(async host => this.#servers.get(host)?.end(signal)));
   }
 
+  signal(host: number, signal: NodeJS.Signals): void {
+    this.#servers.get(host)?.child.kill(signal);
+  }
+
+  /** Waits until all hosts name the same leader. */
+  leader(): Promise<number> {
+    return eventually('one leader', async () => {
+      const [first, ...others] = await Promise.all(ALL.map(async host => (await this.status(host))?.leader));
+      return others.every(other => other === first) ? (first ?? undefined) : undefined;
+    });
+  }
+
   /** The output of the host's last run. */
   said(host: number): string {
     return this.#servers.get(host)?.output() ?? '';

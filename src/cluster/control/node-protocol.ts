@@ -80,6 +80,8 @@ export interface NodeSpec {
   readonly passedTime: SharedArrayBuffer;
   /** `Pace` of the process. */
   readonly pace: SharedArrayBuffer;
+  /** The pulse of the runtime's thread (`pulse.ts`), for a node that has a thread of its own. */
+  readonly pulse?: SharedArrayBuffer;
   readonly diskFault: DiskFault;
   /** Absent until a rule was turned off. */
   readonly rules?: BrokenRules | undefined;

@@ -20,6 +20,7 @@ import type { Settings } from './config/settings.ts';
 import type { UserAccount, UserRole } from './config/users.ts';
 import type { WrongPasswords } from './config/wrong-passwords.ts';
 import type { ClientFaults } from './faults/client-faults.ts';
+import type { FreezeGuard } from './freeze-guard.ts';
 import type { IdleClients } from './idle-clients.ts';
 import type { LongInput } from './long-input.ts';
 import type { LatencyEvents } from './metrics/latency-events.ts';
@@ -77,6 +78,7 @@ export interface GatewayServices {
   readonly log: (text: string) => void;
   readonly wrongPasswords: WrongPasswords;
   readonly pause: ClientPause;
+  readonly freezes: FreezeGuard;
   readonly longInput: LongInput;
   readonly idle: IdleClients;
   readonly tap: Tap;

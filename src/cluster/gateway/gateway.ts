@@ -9,6 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '../../base/addresses/listen-addresses.ts';
 import type { GatewayCounters } from '../../contract/status/status.ts';
 import type { Engine } from '../../store/engine/engine.ts';
+import { threadPulse } from '../common/time/pulse.ts';
 import { Batches } from './batching/batches.ts';
 import { fenceWrites } from './batching/fence.ts';
 import { submitRecord } from './batching/submit-record.ts';
@@ -19,13 +20,14 @@ import { ClientRegistry } from './client-registry.ts';
 import { type CallObserver, ClientState, clientIdOf } from './client-state.ts';
 import { answerOtherNode } from './commands/client/cluster-wide.ts';
 import { COMMAND_TABLE } from './commands/lookup.ts';
-import type { GatewayOptions } from './config/options.ts';
+import type { GatewayOptions, NodeEndpoint } from './config/options.ts';
 import { restoreSettings, type Settings, settingsOf } from './config/settings.ts';
 import { OPEN_ACCOUNT, type UserAccount } from './config/users.ts';
 import { WrongPasswords } from './config/wrong-passwords.ts';
 import { Connection } from './connection/connection.ts';
 import { catchUpReplica } from './connection/read-once.ts';
 import { ClientFaults } from './faults/client-faults.ts';
+import { FreezeGuard } from './freeze-guard.ts';
 import type { GatewayAdmin, GatewayServices } from './gateway-command.ts';
 import { GatewayError } from './gateway-error.ts';
 import { IdleClients } from './idle-clients.ts';
@@ -51,9 +53,14 @@ const DRAIN_POLL_MS = 5;
  */
 const DEPARTURE_MS = 250;
 
+const hasSeveralHosts = (nodes: readonly NodeEndpoint[]): boolean =>
+  nodes.some(({ host }) => host !== nodes[0]?.host);
+
 export class Gateway {
   /** The connected clients and the faults that affect them. */
   readonly clients: ClientRegistry;
+  readonly freezes: FreezeGuard;
+  readonly #pulse: SharedArrayBuffer | undefined;
   readonly #settings: Settings;
   readonly #listener: Listener;
   readonly #connections = new Map<number, Connection>();
@@ -85,7 +92,27 @@ export class Gateway {
       metrics: this.#metrics,
     });
     this.#watch = new KeyWatch(engine);
-    this.#batches = new Batches(engine, this.#settings, this.#metrics, options.requestTimeoutMs);
+    this.#pulse = options.pulse;
+    const resumeClients = (): void => {
+      for (const connection of this.#connections.values()) connection.resume();
+    };
+    this.freezes = new FreezeGuard({
+      clients: this.#connections,
+      hasWrites: () => this.#batches.hasWrites,
+      holdWrites: () => (hasSeveralHosts(this.#settings.nodes) ? (engine.holdWrites?.() ?? null) : null),
+      confirmTerm: async () => (await catchUp()).isCaughtUp,
+      onEnd: () => {
+        this.#batches.refuseStale();
+        resumeClients();
+      },
+    });
+    this.#batches = new Batches(
+      engine,
+      this.#settings,
+      this.#metrics,
+      options.requestTimeoutMs,
+      this.freezes,
+    );
     const catchUp = (keys?: readonly string[], database?: number) =>
       catchUpReplica(this.#batches, COMMAND_TABLE, engine, keys, database);
     this.#pubsub = new PubSub({
@@ -110,9 +137,8 @@ export class Gateway {
       log: report,
       wrongPasswords: new WrongPasswords(report),
       idle: new IdleClients(this.#connections),
-      pause: new ClientPause(report, () => {
-        for (const connection of this.#connections.values()) connection.resume();
-      }),
+      pause: new ClientPause(report, resumeClients),
+      freezes: this.freezes,
       longInput: new LongInput(),
       tap: new Tap(this.#watch),
       faults: new ClientFaults(options.node),
@@ -174,7 +200,9 @@ export class Gateway {
       void this.close();
       throw error;
     }
-    if (this.#listener.usesDescriptors) this.#fitClientsTo(this.#services.system.openFilesLimit());
+    if (!this.#listener.usesDescriptors) return;
+    this.#fitClientsTo(this.#services.system.openFilesLimit());
+    this.freezes.start(this.#pulse ?? threadPulse());
   }
 
   #fitClientsTo(openFiles: number): void {
@@ -301,6 +329,7 @@ export class Gateway {
     this.#isClosed = true;
     this.#services.calls.flush();
     this.#services.pause.close();
+    this.freezes.stop();
     this.#services.faults.events.outages.replace([]);
     this.#services.idle.setTimeout(0);
     this.#pubsub.close();
@@ -361,6 +390,7 @@ export class Gateway {
 
   #accept(socket: Socket, user: UserAccount | null, name: string): ClientState | null {
     this.#metrics.connections++;
+    this.freezes.accepted();
     this.#metrics.traffic.follow(socket);
     // Detects clients whose machine has disappeared without closing the connection.
     const { keepAliveSeconds } = this.#settings;

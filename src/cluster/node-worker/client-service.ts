@@ -165,6 +165,17 @@ export class ClientService {
         driver.read(id, commands, consistency, database, predecessor);
         loop.called();
       },
+      holdWrites: () => {
+        const { term } = driver;
+        driver.suspendWrites();
+        return {
+          isInSameTerm: () => driver.term === term,
+          end: mustGiveUp => {
+            driver.resumeWrites(mustGiveUp);
+            loop.wake();
+          },
+        };
+      },
     };
   }
 

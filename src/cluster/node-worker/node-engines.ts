@@ -14,7 +14,7 @@ import { nodeOf } from '../../store/node/peer-id.ts';
 import { NONE } from '../../store/raft/types/ids.ts';
 import type { NodeAddress } from '../control/node-protocol.ts';
 
-export type ClientRequests = Pick<EmbeddedNode, 'submit' | 'read'>;
+export type ClientRequests = Pick<EmbeddedNode, 'submit' | 'read' | 'holdWrites'>;
 
 interface EngineParts {
   readonly driver: NodeDriver;
@@ -37,6 +37,7 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
       // A node with a full disk lets the leader execute its reads, in any order.
       lastSequence: () => (driver.isReadOnly ? null : driver.lastSequence),
       fence: () => driver.fence(),
+      holdWrites: requests.holdWrites,
       observe: observer => machine.observe(observer),
       place: () => machine.place,
       unixMs: () => driver.unixMs,

@@ -32,6 +32,8 @@ export interface NodeGateway {
   readonly setCertificates: (state: CertificateState) => void;
   /** While true, clients can connect, but the node neither reads their commands nor replies. */
   hold(isHeld: boolean): void;
+  /** Call this before each turn of the node, and with true after it. */
+  lookForFreeze(hasWorked: boolean): void;
   /** Takes no new work, and waits up to `limitMs` for the work in flight. Resolves with the commands of the unresolved pops. */
   drain(limitMs: number, graceMs: number): Promise<readonly string[]>;
   /** After `drain`, waits up to `limitMs` for the clients that read their replies slowly. */

@@ -78,6 +78,8 @@ export class NodeHost {
     const { place, driver, disk, clients, trace, reporter, hashes } = this.#node;
     // Check from time to time that the node's files still exist. Without them, the disk rejects writes.
     disk.look();
+    // After a freeze, the gateway must hold the writes before the driver hears of a new leader.
+    clients.gateway?.lookForFreeze(false);
     // The driver steps Raft with the queued messages, ticks and commands. It sends messages, writes and syncs the log, applies the committed
     // entries, and replies to clients. A vote or an acknowledgement leaves only after its sync, possibly in a later turn.
     const hasMore = driver.turn();
@@ -90,6 +92,7 @@ export class NodeHost {
     disk.setSyncMode(this.#hasWorkDuringSync() ? 'async' : 'blocking');
     this.#reportStatus();
     clients.updateGateway();
+    clients.gateway?.lookForFreeze(true);
     place.links.turnEnded?.();
     place.rig?.turned(hasMore);
     return hasMore;

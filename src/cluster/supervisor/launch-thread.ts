@@ -9,6 +9,7 @@ import { exposeRpc } from '../common/rpc/rpc.ts';
 import type { MemoryPlan } from '../common/threads/memory-plan.ts';
 import { noteSharedFile } from '../common/threads/shared-garbage.ts';
 import { inNewThread, type StartTask } from '../common/threads/thread-task.ts';
+import { threadPulse } from '../common/time/pulse.ts';
 import type { NodeApi, NodeClusterApi, NodeSignal } from '../control/node-protocol.ts';
 import { limitsOfNodes } from './node-limits.ts';
 import { NodeWorker } from './node-worker.ts';
@@ -36,6 +37,7 @@ export function launchThreads(
     return new NodeWorker<NodeApi, NodeSignal>(
       {
         ...launch,
+        spec: { ...launch.spec, pulse: threadPulse() },
         entry,
         startTask: threadOf(launch.identity.node),
         exposeCluster: port => exposeRpc<NodeClusterApi>(cluster, port),

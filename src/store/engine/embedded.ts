@@ -24,6 +24,7 @@ import type {
   Outcome,
   ReadConsistency,
   WriteCopies,
+  WriteHold,
 } from './engine.ts';
 
 import { LatencyHistogram } from './latency-histogram.ts';
@@ -40,6 +41,7 @@ export interface EmbeddedNode {
   ): void;
   lastSequence(): number | null;
   fence(): void;
+  holdWrites(): WriteHold;
   /** Sets the observer of the node. There is only one; a new one replaces it. */
   observe(observer: ChangeObserver | null): void;
   place(): RecordPlace | null;
@@ -97,6 +99,7 @@ export class EmbeddedEngines {
         this.#node.read(this.#expect(id, settle, false), commands, consistency, database, predecessor),
       lastSequence: () => this.#node.lastSequence(),
       fence: () => this.#node.fence(),
+      holdWrites: () => this.#node.holdWrites(),
       databases: DATABASE_COUNT,
       onOutcome: next => {
         listener = next;

@@ -45,6 +45,14 @@ export interface WriteCopies {
   readonly isOnDisk: boolean;
 }
 
+/** Keeps a node from sending its writes to any leader. */
+export interface WriteHold {
+  /** Whether the node is still in the term in which the hold has begun. */
+  isInSameTerm(): boolean;
+  /** @param mustGiveUp whether the waiting writes end as `refused` or `unknown`, and are never sent again */
+  end(mustGiveUp: boolean): void;
+}
+
 /** A message of PUBLISH or SPUBLISH. */
 export interface ChannelMessage {
   readonly channel: string;
@@ -109,6 +117,8 @@ export interface Engine {
   readonly lastSequence?: () => number | null;
   /** Once a later batch is `done`, no earlier batch can be executed any more. Absent if the engine cannot promise that. */
   readonly fence?: () => void;
+  /** Absent if the engine has no log. */
+  readonly holdWrites?: () => WriteHold;
   /** Returns the versions of keys for WATCH, or an error. Absent if the commands of the store give these versions. */
   readonly watchVersions?: ((keys: readonly string[]) => Promise<Reply>) | undefined;
   /**

@@ -21,6 +21,7 @@ import { DEFERRED } from '../../../store/kv/execution/entry-budget.ts';
 import type { Reply } from '../../../store/kv/replies/reply.ts';
 import { shrinkable } from '../../../store/thresholds.ts';
 import { batchLimitOf, type Settings } from '../config/settings.ts';
+import { type FreezeGuard, STALE_WRITE } from '../freeze-guard.ts';
 import type { GatewayMetrics } from '../metrics/metrics.ts';
 import { BATCH_INTERVAL_MS, FULL_BATCH_BYTES, Lane } from './lane.ts';
 import { LongCommands, ScriptBackoff } from './long-commands.ts';
@@ -95,6 +96,7 @@ export class Batches {
   readonly #long: LongCommands;
   readonly #settings: Settings;
   readonly #metrics: GatewayMetrics;
+  readonly #freezes: FreezeGuard | undefined;
   readonly #lateMs: number;
   readonly #scriptBackoff = new ScriptBackoff();
   readonly #inFlight = new Map<BatchId, BatchInFlight>();
@@ -126,7 +128,14 @@ export class Batches {
   #nextId = 1;
   #flushScheduled = false;
 
-  constructor(engine: Engine, settings: Settings, metrics: GatewayMetrics, requestTimeoutMs = 0) {
+  constructor(
+    engine: Engine,
+    settings: Settings,
+    metrics: GatewayMetrics,
+    requestTimeoutMs = 0,
+    freezes?: FreezeGuard,
+  ) {
+    this.#freezes = freezes;
     this.#lateMs = LATE_SHARE * requestTimeoutMs;
     this.#engine = engine;
     this.#long = new LongCommands(engine);
@@ -177,6 +186,24 @@ export class Batches {
   beforeNextBatch(resume: () => void, sinceMs: number): void {
     this.#waitingForBatch.add(resume);
     this.#awaitInterval(sinceMs);
+  }
+
+  /** Refuses the waiting writes of clients that have moved on during a freeze, and lets the others leave. */
+  refuseStale(): void {
+    for (const way of this.#ways.filter(({ isWrite }) => isWrite)) {
+      const { stale = [], fresh = [] } = Object.groupBy(way.lane.waiting, each =>
+        each.isStale?.() === true ? 'stale' : 'fresh',
+      );
+      if (stale.length === 0) continue;
+      const bytes = stale.reduce((sum, { segment }) => sum + segment.bytes, 0);
+      way.lane.leave(fresh, bytes);
+      for (const submitter of stale) submitter.sent?.(null, false);
+      this.#settle({
+        ...STALE_WRITE,
+        id: this.#register({ submitters: stale, way, bytes, leftAtMs: performance.now() }),
+      });
+    }
+    this.#scheduleFlush();
   }
 
   get #waitingSegments(): number {
@@ -241,10 +268,11 @@ export class Batches {
 
   #flush(): void {
     this.#flushScheduled = false;
+    this.#freezes?.look();
     const nowMs = performance.now();
     for (const way of this.#ways) {
       const { lane, isAlone } = way;
-      if (lane.waiting.length === 0) continue;
+      if (lane.waiting.length === 0 || (way.isWrite && this.#freezes?.holdsWrites === true)) continue;
       if (way === this.#writes && lane.expectsMore(nowMs) && this.#settings.sharing?.isOn() === true) {
         this.#awaitInterval(lane.answeredAtMs);
         continue;

@@ -29,6 +29,8 @@ export interface Submitter {
   readonly predecessors?: Predecessors | null;
   /** Whether other segments of the connection are in flight. If the store defers the whole segment, the owner then submits it again. */
   readonly isPipelined?: boolean;
+  /** Whether the client has moved on during a freeze, so that the segment must not be executed. */
+  readonly isStale?: () => boolean;
   /**
    * Called with a receipt when the segment leaves, and with null if no other segment may follow it now.
    *

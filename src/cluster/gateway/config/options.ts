@@ -137,6 +137,8 @@ export interface GatewayOptions {
   readonly sharing?: Sharing;
   /** Returns the size of all keys and values. Default: 0, unknown. */
   readonly dataBytes?: () => number;
+  /** The pulse by which the gateway notices a freeze of its process. Default: that of its own thread. */
+  readonly pulse?: SharedArrayBuffer | undefined;
   /** Called at each step of closing a connection. */
   readonly onClosing?: () => void;
   /** Called with messages for the operator, such as wrong passwords. Default: the messages are dropped. */

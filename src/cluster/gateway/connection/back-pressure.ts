@@ -66,7 +66,7 @@ export class BackPressure {
    * - A command waits. Only reading shows that its client has left.
    */
   get #buffersPipeline(): boolean {
-    const isWaiting = this.#state.isWaiting || this.#runner.isWaiting;
+    const isWaiting = this.#state.isWaiting || this.#runner.isWaiting || this.#services.freezes.holdsWrites;
     if ((this.#output.unreadMs === 0 && !isWaiting) || !this.#state.authenticated) return false;
     return this.#input.heldBytes <= this.#services.settings.limits.outputLimitBytes;
   }

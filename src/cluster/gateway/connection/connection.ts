@@ -12,6 +12,7 @@ import type { Batches } from '../batching/batches.ts';
 import type { Span } from '../channels/subscriptions.ts';
 import type { ClientState } from '../client-state.ts';
 import type { UserAccount } from '../config/users.ts';
+import type { Suspect } from '../freeze-guard.ts';
 import type { GatewayServices } from '../gateway-command.ts';
 import { UNAUTHENTICATED_PARSER_LIMITS } from '../resp/limits.ts';
 import type { Protocol } from '../resp/writer.ts';
@@ -33,7 +34,7 @@ export interface ConnectionParts {
   readonly onClose: (connection: Connection) => void;
 }
 
-export class Connection implements ConnectedClient {
+export class Connection implements ConnectedClient, Suspect {
   readonly state: ClientState;
   readonly #socket: Socket;
   readonly #services: GatewayServices;
@@ -102,6 +103,7 @@ export class Connection implements ConnectedClient {
   #receive(bytes: Buffer, isShared: boolean): void {
     if (this.#phase !== 'open' || this.#runner.hasFailed) return;
     this.state.lastCommandAtMs = Date.now();
+    this.#services.freezes.received(this, bytes.length, this.state.lastCommandAtMs);
     this.#input.push(bytes);
     this.#advance();
     if (this.state.isApplication) this.#services.metrics.lastCallAtMs = this.state.lastCommandAtMs;
@@ -159,6 +161,19 @@ export class Connection implements ConnectedClient {
 
   get isServed(): boolean {
     return !this.#runner.isIdle || this.isSending;
+  }
+
+  get hasLeft(): boolean {
+    return this.#hasInputEnded || this.#socket.destroyed;
+  }
+
+  get hasPending(): boolean {
+    return this.state.place === null && this.#runner.hasPending;
+  }
+
+  refuseWrites(): void {
+    // A client of the cluster itself was frozen too.
+    if (this.state.observer === null) this.#runner.refuseWrites();
   }
 
   /** Whether the system has not taken all written replies yet. */

@@ -33,6 +33,7 @@ export interface PipelineOwner {
   readonly answer: (outcome: Outcome, first: number, elapsedMs: number) => void;
   /** Called when the engine has taken a segment. */
   readonly sent?: (segment: Segment) => void;
+  readonly isStale?: () => boolean;
   /** Called when the pipeline may have room for another segment. */
   readonly resume: () => void;
 }
@@ -50,10 +51,10 @@ class Flight implements Submitter {
   first = 0;
   elapsedMs = 0;
   readonly #onSettled: (flight: Flight) => void;
-  readonly #onSent: PipelineOwner['sent'];
+  readonly #owner: PipelineOwner;
 
-  constructor(onSettled: (flight: Flight) => void, onSent: PipelineOwner['sent']) {
-    this.#onSent = onSent;
+  constructor(onSettled: (flight: Flight) => void, owner: PipelineOwner) {
+    this.#owner = owner;
     this.#onSettled = onSettled;
   }
 
@@ -63,7 +64,11 @@ class Flight implements Submitter {
 
   sent(receipt: Receipt | null, isTaken: boolean): void {
     this.receipt = receipt;
-    if (isTaken) this.#onSent?.(this.segment);
+    if (isTaken) this.#owner.sent?.(this.segment);
+  }
+
+  isStale(): boolean {
+    return this.#owner.isStale?.() === true;
   }
 
   settle(outcome: Outcome, first: number, elapsedMs: number): void {
@@ -165,7 +170,7 @@ export class Pipeline {
   #next(): Flight {
     const known = this.#queue[this.#inFlight];
     if (known !== undefined) return known;
-    const flight = new Flight(this.#onSettled, this.#owner.sent);
+    const flight = new Flight(this.#onSettled, this.#owner);
     this.#queue.push(flight);
     return flight;
   }

@@ -12,6 +12,7 @@ import type { Batches } from '../batching/batches.ts';
 import type { Segment } from '../batching/segment.ts';
 import type { ClientState } from '../client-state.ts';
 import { fullName } from '../commands/subcommands.ts';
+import { STALE_WRITE } from '../freeze-guard.ts';
 import { type CommandResultReply, type GatewayServices, NO_REPLY } from '../gateway-command.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';
 import type { CachedRead } from '../tracking/tracked-client.ts';
@@ -53,6 +54,8 @@ export class SegmentRunner {
   /** A parsed write that begins the next segment, so that a pause does not hold the reads before it. */
   #putBack: string[] | null = null;
   #activity: Activity = 'idle';
+  /** Whether the input has waited through a freeze, and its writes are refused. That ends when all input is answered. */
+  #isStale = false;
   /** Number of commands that were taken from the input and are not answered. */
   #unanswered = 0;
   /** Null until client faults are set or calls are recorded. */
@@ -67,6 +70,7 @@ export class SegmentRunner {
     this.#pipeline = new Pipeline(batches, {
       answer: (outcome, first, elapsedMs) => this.#settle(outcome, first, elapsedMs),
       sent: segment => client.state.observer?.sent(segment),
+      isStale: () => this.#isStale || client.phase === 'closed',
       resume: () => client.resume(),
     });
   }
@@ -86,6 +90,7 @@ export class SegmentRunner {
       else if (!this.#nextSegment()) break;
     }
     if (this.#pipeline.isInFlight) this.#sendAhead();
+    else if (this.#isStale) this.#isStale = this.hasPending;
   }
 
   get isExecuting(): boolean {
@@ -95,6 +100,15 @@ export class SegmentRunner {
   /** Whether no command is in flight or paused. */
   get isIdle(): boolean {
     return this.#activity === 'idle' && !this.#pipeline.isInFlight;
+  }
+
+  /** Whether the gateway has received a command, or a part of one, that it has not answered yet. */
+  get hasPending(): boolean {
+    return this.#unanswered > 0 || this.#putBack !== null || this.#input.heldBytes > 0;
+  }
+
+  refuseWrites(): void {
+    this.#isStale = true;
   }
 
   /** Whether the next command is paused, or will block. */
@@ -218,11 +232,12 @@ export class SegmentRunner {
       this.#services.metrics.local += segment.locals.length;
       this.#watch?.settled(null, 0, this.#willNotify);
       this.#answer([], 0);
-    } else if (this.#submit(segment)) {
-      return;
     } else {
-      this.#watch?.settled(OVERLOADED, 0, this.#willNotify);
-      this.#answerAll(failureReply(OVERLOADED));
+      const isStale = this.#isStale && segment.changesData;
+      if (!isStale && this.#submit(segment)) return;
+      const refusal = isStale ? STALE_WRITE : OVERLOADED;
+      this.#watch?.settled(refusal, 0, this.#willNotify);
+      this.#answerAll(failureReply(refusal));
     }
     if (!segment.isRest) this.#state.calls += segment.length;
     this.#pipeline.discardNext();
@@ -255,6 +270,7 @@ export class SegmentRunner {
   get #maySendAhead(): boolean {
     const { faults, calls, metrics, settings } = this.#services;
     if (this.#client.phase !== 'open' || this.#output.blocked || this.#state.replyMode !== 'on') return false;
+    if (this.#isStale || this.#services.freezes.holdsWrites) return false;
     if (this.#state.isTracking || this.#watch !== null || faults.isOn || calls.isOn) return false;
     return metrics.heldInputBytes <= settings.limits.totalInputBytes;
   }
@@ -349,7 +365,10 @@ export class SegmentRunner {
     this.#state.lastCommand = name;
     this.#services.metrics.commandStats.countOther(name);
     if (this.#heldReads.length > 0) this.#services.tracking.remember(this.#client, this.#heldReads);
-    const result = command.run(this.#client, args.slice(1), this.#services);
+    const isStale = this.#isStale && command.isWrite === true;
+    const result = isStale
+      ? failureReply(STALE_WRITE)
+      : command.run(this.#client, args.slice(1), this.#services);
     if (!(result instanceof Promise)) {
       this.#answerOne(result);
       return;
@@ -395,11 +414,14 @@ export class SegmentRunner {
 
   /**
    * Whether the next command must wait because of CLIENT PAUSE. A command of the store also waits until earlier changes of subscriptions
-   * are confirmed, so that a pipelined PUBLISH takes effect after the UNSUBSCRIBE before it.
+   * are confirmed, so that a pipelined PUBLISH takes effect after the UNSUBSCRIBE before it. A write also waits after a freeze.
    */
   #mustPause(): boolean {
     const isWrite = this.#isWriteNext;
-    const isHeld = isWrite !== undefined && (this.#output.isWithheld || this.#services.pause.holds(isWrite));
+    const { pause, freezes } = this.#services;
+    const isHeld =
+      isWrite !== undefined &&
+      (this.#output.isWithheld || pause.holds(isWrite) || (isWrite && freezes.holdsWrites));
     this.#activity = isHeld ? 'held' : 'idle';
     return isHeld;
   }

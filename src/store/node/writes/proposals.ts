@@ -64,6 +64,8 @@ export interface ProposalLimits {
 export class Proposals {
   /** Pays for the copies of forwarded batches. */
   readonly budget = new ResendBudget();
+  /** While this is true, no batch leaves, and no copy either. */
+  isSuspended = false;
   readonly #limits: ProposalLimits;
   readonly #finish: (outcome: Outcome) => void;
   /** Batches by sequence number, in ascending order. */
@@ -150,7 +152,7 @@ export class Proposals {
 
   /** Returns the batches that may go to the leader now, oldest first. They count as sent only after a call of `markSent`. */
   toSend(nowTick: number): readonly DueBatch[] {
-    if (this.#unsent.length === 0) return [];
+    if (this.#unsent.length === 0 || this.isSuspended) return [];
     const windowEnd = this.#windowEnd();
     const due: DueBatch[] = [];
     for (const flight of this.#unsent) {
@@ -197,7 +199,7 @@ export class Proposals {
   takeResends(leader: RaftId, mustResend: boolean, isLossy: boolean): readonly Uint8Array[] {
     const { answered } = this.exchange;
     const isRepair = this.budget.isSpent && answered >= this.#repairedTo && answered < this.#suspectTo;
-    if (this.budget.isSpent && !mustResend && !isRepair) return [];
+    if (this.isSuspended || (this.budget.isSpent && !mustResend && !isRepair)) return [];
     const { largeBytes } = this.#limits;
     const batches: Uint8Array[] = [];
     let bytes = 0;
