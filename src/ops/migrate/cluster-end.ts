@@ -7,7 +7,7 @@
 import { OperationFailed } from '../../base/console/cli-error.ts';
 import { keySlot, SLOT_COUNT } from '../../cluster/gateway/key-slot.ts';
 import { select } from './databases.ts';
-import type { Census, CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.ts';
+import type { Census, CommandWords, Libraries, PlainReply, StoreEnd, StoreSettings } from './store-end.ts';
 
 export interface SlotRange {
   readonly first: number;
@@ -60,6 +60,10 @@ export class ClusterEnd implements StoreEnd {
     this.lacksExpireTime = masters.some(({ store }) => store.lacksExpireTime === true);
     this.clockAheadMs = Math.max(...masters.map(({ store }) => store.clockAheadMs ?? 0));
     this.#masters = masters;
+  }
+
+  async settings(): Promise<StoreSettings | null> {
+    return (await this.#masters[0]?.store.settings?.()) ?? null;
   }
 
   /** Sends the commands to all masters in parallel. Each master gets its commands in order. */

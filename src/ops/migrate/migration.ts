@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import type { ProgressLine } from '../../base/console/progress-line.ts';
 import { plainCount } from '../../base/text/count.ts';
 import type { EarlierCopy, EarlierRuns, MigrationCheckpoint } from './checkpoint.ts';
@@ -23,6 +24,7 @@ import { adviseRerun, MigrationStopped } from './migration-stopped.ts';
 import { shown } from './moving-key.ts';
 import { examineTarget, foreignKeys, isOwn, OVERWRITE_ADVICE, type TargetKeys } from './own-keys.ts';
 import { listKeys, pagesOf, readPage } from './pages.ts';
+import { settingWarnings } from './setting-warnings.ts';
 import { countOf, listSource, mustBeComplete } from './source-keys.ts';
 import type { StoreEnd } from './store-end.ts';
 import { commandsFor, isSameRecord } from './stored-record.ts';
@@ -90,6 +92,7 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
     warnings.push(
       `the target keeps ${plainCount(foreign.length, 'key')} that the source does not have, such as ${shown(foreign[0] ?? '')}`,
     );
+  warnings.push(...(await settingWarnings(options.from, to)));
   const filled = plans.filter(({ keys }) => keys.length > 0).map(({ database }) => database);
   return { ...equal.result(warnings), ...libraries, resumedAfter, databases: filled };
 }

@@ -21,6 +21,7 @@ import {
   LibrariesHidden,
   type PlainReply,
   type StoreEnd,
+  type StoreSettings,
   ValueTooLarge,
 } from './store-end.ts';
 
@@ -201,6 +202,20 @@ class RedisEnd implements StoreEnd {
     this.#isOneDatabase = database !== undefined;
     this.#database = database ?? 0;
     this.#connection = connection;
+  }
+
+  async settings(): Promise<StoreSettings | null> {
+    const get = async (name: string): Promise<string | null> => {
+      const answer = await this.#survey.ask('CONFIG', 'GET', name);
+      return answer.kind === 'yes' && Array.isArray(answer.reply) ? String(answer.reply[1] ?? '') : null;
+    };
+    const [keyEvents, policy] = [await get('notify-keyspace-events'), await get('maxmemory-policy')];
+    if (keyEvents === null || policy === null) return null;
+    // This project's store keeps any policy, and follows none.
+    return {
+      keyEvents,
+      eviction: this.#survey.isRaftkv || ['', 'noeviction'].includes(policy) ? null : policy,
+    };
   }
 
   async read(commands: readonly CommandWords[]): Promise<readonly PlainReply[]> {

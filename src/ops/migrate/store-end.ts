@@ -39,9 +39,18 @@ export interface StoreEnd {
   select?(database: number): Promise<boolean>;
   /** Returns the store's own counts of the selected database, which do not depend on the commands of the copy. Absent if the store has none. */
   census?(): Promise<Census>;
+  /** Returns the settings that change what programs see. Null if the store hides them. Absent if it has none, as a file or etcd. */
+  settings?(): Promise<StoreSettings | null>;
   /** Returns the function libraries. Absent if the store does not support them. @throws LibrariesHidden, OperationFailed */
   libraries?(on?: 'any' | 'all'): Promise<Libraries>;
   close(): void;
+}
+
+export interface StoreSettings {
+  /** The letters of `notify-keyspace-events`. */
+  readonly keyEvents: string;
+  /** `maxmemory-policy`; null if the store evicts no key. */
+  readonly eviction: string | null;
 }
 
 export interface Census {

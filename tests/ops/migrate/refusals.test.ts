@@ -59,6 +59,19 @@ async function withValueOf(bytes: number): Promise<MemoryStore> {
   return store;
 }
 
+withRedis('the copy says which settings of the source will differ', async () => {
+  const from = await startRedis('--maxmemory-policy', 'allkeys-lru', '--notify-keyspace-events', 'Ex');
+  const to = await startRedis();
+  const copy = async () => (await new Terminal(folder).run(['migrate', from.name, to.name])).said;
+  const said = await copy();
+  assert.match(said, 'warning: the source has notify-keyspace-events "xE", which was not copied');
+  assert.match(said, 'warning: the source has maxmemory-policy allkeys-lru, but the target evicts no key');
+  await to.write([['CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru', 'notify-keyspace-events', 'Ex']]);
+  assert.not.match(await copy(), 'warning');
+  await from.write([['ACL', 'SETUSER', 'default', '-config|get']]);
+  assert.match(await copy(), 'were not compared, because the source refuses CONFIG GET');
+});
+
 withRedis('hidden functions stop the copy unless the source counts none', async () => {
   const [from, to] = [await startRedis(), await startRedis()];
   await from.write([
