@@ -6,12 +6,13 @@
 
 import { type ClientAccess, clientAccess } from '../src/base/config/client-access.ts';
 import type { ClusterConfig } from '../src/base/config/cluster-config.ts';
+import { controlEndpointsOf } from '../src/base/config/cluster-config.ts';
 import { writerIn } from '../src/base/config/users.ts';
 import type { InterpreterOptions } from '../src/cluster/chaos/language/execution/execution-context.ts';
 import type { OpenWorkload } from '../src/cluster/chaos/language/workload.ts';
 import { tryDraftInThread } from '../src/cluster/chaos/script/draft-thread.ts';
 import { ControlError } from '../src/cluster/common/rpc/control-error.ts';
-import type { OpenControlPort } from '../src/cluster/control/control-port.ts';
+import type { ControlPort, OpenControlPort } from '../src/cluster/control/control-port.ts';
 
 /** The harness is loaded on first use, because most clusters never need it. */
 export const workloadOpener =
@@ -35,11 +36,30 @@ function workloadAccess(config: ClusterConfig): ClientAccess {
 
 type ControlPortSpec = Parameters<typeof import('../src/cluster/gateway/control-port.ts').openControlPort>[0];
 
-/** Loaded while the nodes start, and only if there is a control port. */
+/** Opens the control port and the sentinel ports. Their code is loaded only if the config has them. */
 export const controlPortOpener =
   (spec: ControlPortSpec): OpenControlPort =>
-  async (admin, say, tls) =>
-    (await import('../src/cluster/gateway/control-port.ts')).openControlPort(spec, admin, say, tls);
+  async (admin, say, tls) => {
+    const { config, hosts, hasGateway } = spec;
+    const ports: ControlPort[] = [];
+    if (controlEndpointsOf(config).length > 0) {
+      const { openControlPort } = await import('../src/cluster/gateway/control-port.ts');
+      ports.push(await openControlPort(spec, admin, say, tls));
+    }
+    if (config.sentinelPort !== undefined && hasGateway) {
+      const { openSentinelPorts } = await import('../src/cluster/gateway/sentinel-port/sentinel-ports.ts');
+      ports.push(
+        await openSentinelPorts({
+          config,
+          self: hosts?.self,
+          status: admin.status,
+          say: text => say(`sentinel port: ${text}`),
+          tls,
+        }),
+      );
+    }
+    return { close: async () => void (await Promise.all(ports.map(port => port.close()))) };
+  };
 
 export const interpreterOptionsOf = (config: ClusterConfig): InterpreterOptions => ({
   config,

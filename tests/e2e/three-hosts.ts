@@ -14,10 +14,12 @@ export class ThreeHosts {
   readonly #space: Workspace;
   readonly #servers = new Map<number, Server>();
   readonly #acknowledged: string[] = [];
+  readonly #login: { readonly password?: string };
   #writes = 0;
 
   /** @param settings further lines of the config */
-  constructor(port: number, settings: readonly string[] = []) {
+  constructor(port: number, settings: readonly string[] = [], password?: string) {
+    this.#login = password === undefined ? {} : { password };
     this.#port = port;
     this.#space = workspace(1, port, [
       `servers: ${ALL.map(addressOf).join(' ')}`,
@@ -72,9 +74,12 @@ export class ThreeHosts {
 
   /** Returns undefined after an error. */
   async ask(host: number, ...words: readonly string[]): Promise<unknown> {
-    const client = await connect({ host: addressOf(host), port: this.#port, timeoutMs: 5_000 }).catch(
-      () => null,
-    );
+    const client = await connect({
+      host: addressOf(host),
+      port: this.#port,
+      timeoutMs: 5_000,
+      ...this.#login,
+    }).catch(() => null);
     const outcome = await client?.execute(words);
     client?.close();
     return outcome?.kind === 'ok' ? plain(outcome.reply) : undefined;

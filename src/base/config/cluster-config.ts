@@ -89,6 +89,14 @@ export interface ClusterConfig {
    * Control port of each server, which accepts commands for the whole cluster even if nodes are down. 0: `portStart` + 11000. Null: no control port.
    */
   readonly controlPort: number | null;
+  /** Node i of a server answers as a Redis sentinel on this port + i. Absent: no such ports. */
+  readonly sentinelPort?: number;
+  /** Name of the master for the clients of sentinels. */
+  readonly sentinelName: string;
+  /** File with the password of the sentinel ports. Null: no password. Absent: no password, and the ports must be on loopback. */
+  readonly sentinelPasswordFile?: string | null;
+  /** The letters of Redis's `notify-keyspace-events`, until a client sets them. */
+  readonly notifyKeyspaceEvents?: string;
   /** HTTP port for metrics and health checks. 0: none. */
   readonly metricsPort: number;
   /** Address of the metrics port. By default only this machine can connect, because the port needs no password. */
@@ -139,6 +147,7 @@ export const DEFAULT_CONFIG: ClusterConfig = {
   tlsClients: 'any',
   announceHost: '',
   controlPort: 0,
+  sentinelName: 'mymaster',
   metricsPort: 0,
   metricsHost: '127.0.0.1',
   linkPort: 0,
@@ -222,8 +231,17 @@ export const controlEndpointsOf = ({
   return servers.map(host => ({ host, port: controlPort === 0 ? usual : controlPort }));
 };
 
-/** Returns the config for a test cluster that only this machine can reach. */
-export const onLoopback = ({ listen: _, ...config }: ClusterConfig, name = '127.0.0.1'): ClusterConfig => ({
+/** Returns the sentinel port of a node, which is as far from `sentinelPort` as the node's own port is from `portStart`. */
+export const sentinelPortOf = (
+  { sentinelPort = 0, portStart }: ClusterConfig,
+  { node, port }: { readonly node: number; readonly port: number },
+): number => sentinelPort + (portStart === 0 ? node : port - portStart);
+
+/** Returns the config for a test cluster that only this machine can reach. Several such clusters may run at once. */
+export const onLoopback = (
+  { listen: _, sentinelPort: _port, ...config }: ClusterConfig,
+  name = '127.0.0.1',
+): ClusterConfig => ({
   ...config,
   servers: [name],
 });

@@ -54,6 +54,7 @@ const readFile = (file: string, shown = file): string => {
 export const FILE_FIELDS = [
   'passwordFile',
   'usersFile',
+  'sentinelPasswordFile',
   'tlsCertFile',
   'tlsKeyFile',
   'tlsCaFile',
@@ -65,8 +66,8 @@ export const FILE_FIELDS = [
 
 /** Resolves file names in the config relative to the folder of the config, not the current folder. */
 const besideFile = (config: ClusterConfig, folder: string): ClusterConfig => {
-  const named = FILE_FIELDS.filter(field => config[field] !== '');
-  const found = named.map(field => [field, resolve(folder, fromHome(config[field]))] as const);
+  const named = FILE_FIELDS.filter(field => config[field]);
+  const found = named.map(field => [field, resolve(folder, fromHome(config[field] ?? ''))] as const);
   return { ...config, ...Object.fromEntries(found) };
 };
 

@@ -12,6 +12,7 @@
  */
 
 import { createHash } from 'node:crypto';
+import { isLoopback, listenHost } from '../addresses/listen-addresses.ts';
 import { noteFileText } from '../text/found.ts';
 import { readText } from '../text/read-text.ts';
 import { addSecret } from '../text/secrets.ts';
@@ -138,6 +139,24 @@ export function loadUsers(
   const admin = adminOfEnvironment(environment, warn) ?? adminOfFile(passwordFile, 'password_file', warn);
   const users = usersFile === '' ? [] : parseUsers(readSecret(usersFile), usersFile, admin, warn);
   return admin === null ? users : [admin.account, ...users.filter(({ name }) => name !== DEFAULT_USER)];
+}
+
+/**
+ * Returns the one account of the sentinel ports, or none if they need no password.
+ *
+ * @throws ConfigError if the file is missing or invalid, or if the config leaves the ports open beyond loopback without saying so
+ */
+export function loadSentinelUsers(
+  config: ClusterConfig,
+  warn: Warn = () => undefined,
+): readonly UserAccount[] {
+  const { sentinelPort, sentinelPasswordFile: passwordFile, servers } = config;
+  if (sentinelPort === undefined || passwordFile === null) return [];
+  if (passwordFile) return loadUsers({ passwordFile, usersFile: '' }, {}, warn);
+  const open = servers.map(name => listenHost(config, name)).find(host => !isLoopback(host));
+  if (open === undefined) return [];
+  const problem = `${open} is outside loopback, so the config needs sentinel_password_file: a file, or none for no password`;
+  throw new ConfigError('bad-config', 'sentinel_port', 0, problem);
 }
 
 /** Clients use the same variables for any user, but for a server they must belong to the admin. */

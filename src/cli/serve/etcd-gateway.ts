@@ -35,6 +35,8 @@ export interface EtcdGatewayOptions {
     | 'tlsKeyFile'
     | 'tlsCaFile'
     | 'tlsClients'
+    | 'sentinelName'
+    | 'notifyKeyspaceEvents'
   >;
   readonly users: readonly UserAccount[];
   /** Reports messages to the operator of the server. */
@@ -98,6 +100,8 @@ function gatewayOptions({ etcd, host, port, config, users, report }: EtcdGateway
     listen: config.listen,
     nodes: [{ node: 0, host, port }],
     users,
+    sentinelName: config.sentinelName,
+    keyEvents: config.notifyKeyspaceEvents,
     ...(report === undefined ? {} : { notify: report }),
     limits: {
       clients: maxClients,

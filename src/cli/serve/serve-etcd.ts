@@ -53,6 +53,8 @@ export const serveEtcd = async (
       'the gateway would lend its login at etcd to every local user: give it a password with RAFTKV_PASSWORD or password_file',
     );
   }
+  if (config.sentinelPort !== undefined)
+    log('sentinel_port: ignored, because a gateway for --endpoints has no nodes');
   let gateway: EtcdGateway | null = null;
   const metrics = await openMetrics(() => gateway, config, flags);
   try {

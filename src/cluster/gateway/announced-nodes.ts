@@ -13,13 +13,18 @@
 
 import { isWildcard, ownAddress } from '../../base/addresses/listen-addresses.ts';
 import type { Engine, LeaderHint } from '../../store/engine/engine.ts';
+import { sha1 } from '../../store/kv/scripts/sha1.ts';
 import type { NodeEndpoint } from './config/options.ts';
 import type { Settings } from './config/settings.ts';
 
 /** The client that asks. Null if the reply is for clients that connect to different addresses. */
 export type Asker = { readonly localAddress: string } | null;
 
-export function announcedNode<E extends NodeEndpoint>(endpoint: E, settings: Settings, asker: Asker): E {
+export function announcedNode<E extends NodeEndpoint>(
+  endpoint: E,
+  settings: Pick<Settings, 'hasTls' | 'announcedHost'>,
+  asker: Asker,
+): E {
   const { host } = endpoint;
   if (host === 'localhost' && !settings.hasTls) return { ...endpoint, host: '127.0.0.1' };
   if (!isWildcard(host)) return endpoint;
@@ -32,6 +37,14 @@ const wayOf = (asker: Asker): string =>
 
 export const announcedNodes = (settings: Settings, asker: Asker): readonly NodeEndpoint[] =>
   settings.nodes.map(endpoint => announcedNode(endpoint, settings, asker));
+
+/** Returns a node ID of 40 hexadecimal digits that depends only on the node's number and address. */
+export function nodeId({ node, host, port, listensOn = host }: NodeEndpoint): string {
+  return sha1(`${node} ${listensOn}:${port}`);
+}
+
+/** Whether clients can be sent to this node. */
+export const isHealthy = ({ isUp = true, canServe = isUp }: NodeEndpoint): boolean => canServe;
 
 interface Asked {
   readonly engine: Pick<Engine, 'leader'>;

@@ -43,14 +43,14 @@ export class ClientRegistry implements NodeClients {
   readonly #node: number;
   readonly #connections: ReadonlyMap<number, RegisteredConnection>;
   readonly #services: Pick<GatewayServices, 'faults' | 'calls'>;
-  readonly #resetSettings: () => void;
+  readonly #resetSettings: () => void | Promise<void>;
 
   /** @param resetSettings undoes what clients have changed for the whole gateway */
   constructor(
     node: number,
     connections: ReadonlyMap<number, RegisteredConnection>,
     services: Pick<GatewayServices, 'faults' | 'calls'>,
-    resetSettings: () => void,
+    resetSettings: () => void | Promise<void>,
   ) {
     this.#node = node;
     this.#connections = connections;
@@ -80,9 +80,10 @@ export class ClientRegistry implements NodeClients {
     return chosen.length;
   }
 
-  resetClients(): void {
-    this.#resetSettings();
+  async resetClients(): Promise<void> {
+    const reset = this.#resetSettings();
     for (const connection of [...this.#connections.values()]) connection.reset();
+    await reset;
   }
 
   recordCalls(isOn: boolean): void {

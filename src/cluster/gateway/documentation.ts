@@ -41,7 +41,7 @@ A client can have 1000 prefixes.
 
 ## Events
 
-\`__keyspace@0__:KEY\` and \`__keyevent@0__:EVENT\` report the changes that the client's node applies. A node that installs a snapshot disconnects its subscribers. Until you set \`notify-keyspace-events\` at that node, all classes but \`keymiss\` are on, and only channels and patterns that begin with \`__key\` get them.
+\`__keyspace@0__:KEY\` and \`__keyevent@0__:EVENT\` report the changes that the client's node applies. A node that installs a snapshot disconnects its subscribers. \`CONFIG SET notify-keyspace-events\` is a write: it holds at all nodes, and across restarts. On etcd and below format level 16, it reaches one node; use \`notify_keyspace_events\` in the config. While nothing has set it, \`CONFIG GET\` shows an empty value, and only channels and patterns that begin with \`__key\` get events, of all classes but \`keymiss\`.
 
 \`__cluster__:leader\`, \`__cluster__:crash\` … give admins the cluster's events as JSON. A pattern must begin with \`__cluster\` to match them.
 `;

@@ -33,6 +33,7 @@ import { GatewayError } from './gateway-error.ts';
 import { IdleClients } from './idle-clients.ts';
 import { KeyWatch } from './key-watch.ts';
 import { Listener } from './listener.ts';
+import { logKeyEvents } from './logged-key-events.ts';
 import { LongInput } from './long-input.ts';
 import { LatencyEvents } from './metrics/latency-events.ts';
 import { GatewayMetrics, type GatewayReport } from './metrics/metrics.ts';
@@ -338,10 +339,13 @@ export class Gateway {
     await closed;
   }
 
-  #resetSettings(): void {
+  async #resetSettings(): Promise<void> {
     this.#services.pause.end();
     restoreSettings(this.#settings);
     this.#services.idle.setTimeout(this.#settings.idleSeconds);
+    const { engine } = this.#services;
+    if ((engine.keyEvents?.() ?? null) !== null && engine.leader() !== null)
+      await logKeyEvents(null, this.#services);
   }
 
   /** Returns the totals for the status stream. */

@@ -14,7 +14,7 @@ import { Expected } from '../../base/config/config-values.ts';
 import { choiceProblem } from '../../base/config/given-options.ts';
 import { loadAcceptedLinkSecrets, loadLinkSecret } from '../../base/config/link-secret.ts';
 import { readSetting } from '../../base/config/parse-config.ts';
-import { loadUsers, type UserAccount } from '../../base/config/users.ts';
+import { loadSentinelUsers, loadUsers, type UserAccount } from '../../base/config/users.ts';
 import { threadEntry } from '../../base/system/entries.ts';
 import { InvalidValue } from '../../base/text/invalid-value.ts';
 import type { Notice } from '../../contract/status/event-detail.ts';
@@ -150,6 +150,8 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
   if (localNodes > MAX_LOCAL_NODES) {
     throw new InvalidValue(`expected at most ${MAX_LOCAL_NODES} nodes on one machine, found ${localNodes}`);
   }
+  // The runtime reads the file again. A mistake must show before a node starts.
+  if (hasGateway) loadSentinelUsers(config);
   if (config.idleCores === 'awake') checkAwakeCores();
   const threads = options.threads ?? 'many';
   // Nodes in the same thread share its heap, and each of them measures the memory of all.

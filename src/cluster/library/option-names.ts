@@ -47,6 +47,9 @@ const CONFIG_OPTIONS: OptionNames<ClusterConfig> = {
   switches: true,
   directPort: true,
   listen: true,
+  sentinelPort: true,
+  sentinelPasswordFile: true,
+  notifyKeyspaceEvents: true,
 };
 
 /** @param more further options of the function with the name `place` @throws InvalidValue */

@@ -5,7 +5,6 @@
  */
 
 import { isMainThread } from 'node:worker_threads';
-import { controlEndpointsOf } from '../../base/config/cluster-config.ts';
 import { onceEach, passBugsTo } from '../../base/text/bug-log.ts';
 import { bugText } from '../../base/text/bug-text.ts';
 import { addSecret } from '../../base/text/secrets.ts';
@@ -98,7 +97,6 @@ export function exposeCluster(
         if (certificates !== null) opened.enableTls(certificates.shared);
         await certificates?.watch(message => control().note({ code: 'gateway-problem', message }));
         await opened.start();
-        if (controlEndpointsOf(spec.config).length === 0) return;
         const { interpreter } = opened;
         const admin = {
           execute: (line: string) => interpreter.execute(line, 'gateway'),

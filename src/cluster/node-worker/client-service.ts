@@ -5,6 +5,7 @@
  */
 import { type HealthProblem, isDiskProblem } from '../../contract/status/node-health.ts';
 import type { EmbeddedEngines } from '../../store/engine/embedded.ts';
+import type { LastLeader } from '../../store/engine/engine.ts';
 import type { ControlRequest, ControlResult } from '../../store/node/control.ts';
 import type { NodeDriver } from '../../store/node/driver.ts';
 import type { GatewayMessage } from '../../store/node/environment.ts';
@@ -44,6 +45,7 @@ export class ClientService {
   #takeGatewayMessage: (message: GatewayMessage) => void = () => {};
   /** `NodeDriver.readDelegate` after the last turn. */
   #readDelegate: RaftId = NONE;
+  #lastLeader: LastLeader | null = null;
 
   constructor(parts: ServiceParts) {
     const { place, driver, machine, storage, addresses, clock, clusterLimit, control, trouble } = parts;
@@ -61,6 +63,7 @@ export class ClientService {
       now,
       addresses,
       requests: this.#requests(),
+      lastLeader: () => this.#lastLeader,
       isOnDisk: spec.disk.kind === 'real',
     });
     this.#forwarded = new ForwardedReads({
@@ -126,6 +129,8 @@ export class ClientService {
   /** Disconnects the clients of a former leader that can take no writes, and tells the gateway whether the disk is full. */
   updateGateway(): void {
     const { driver } = this.#parts;
+    const { leader, term } = driver;
+    if (leader !== NONE && term !== this.#lastLeader?.term) this.#lastLeader = { node: nodeOf(leader), term };
     if (this.#formerLeader.mustDisconnect(driver.role === 'leader', this.#takesWrites))
       this.#dismissClients();
     this.gateway?.setDiskFull(driver.isReadOnly);

@@ -23,6 +23,7 @@ interface EngineParts {
   /** The node updates this list in place. */
   readonly addresses: readonly NodeAddress[];
   readonly requests: ClientRequests;
+  readonly lastLeader: EmbeddedNode['lastLeader'];
   readonly isOnDisk: boolean;
   /** Milliseconds of a clock that never goes back. */
   readonly now: () => number;
@@ -52,6 +53,8 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
       keyspace: () => machine.keyspace,
       tally: () => machine.tally,
       leader: () => leaderHint(parts),
+      lastLeader: parts.lastLeader,
+      keyEvents: () => machine.keyEvents,
       level: () => driver.level,
       describe: () => ({
         phase: driver.phase,

@@ -154,7 +154,8 @@ const READERS: ReadonlyMap<string, Reader<Change>> = new Map([
 export const PARAMETER_NAMES: readonly string[] = [...READERS.keys()];
 
 /** Keys of the config that say where a cluster listens. Every cell runs on free ports of this machine, so they would change nothing. */
-const ADDRESS_KEY = /^(servers|listen|port_start|announce_host|control_port|direct_port|metrics_.*|link_.*)$/;
+const ADDRESS_KEY =
+  /^(servers|listen|port_start|announce_host|control_port|direct_port|sentinel_.*|metrics_.*|link_.*)$/;
 
 /** @throws RefusedOption */
 function readerOf(name: string, variables: readonly string[]): Reader<Change> {

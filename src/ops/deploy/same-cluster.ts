@@ -23,7 +23,7 @@ export interface ConfigSource {
   readonly read: (name: string) => Promise<Buffer>;
 }
 
-type FileField = (typeof FILE_FIELDS)[number];
+type FileField = Exclude<(typeof FILE_FIELDS)[number], 'sentinelPasswordFile'>;
 
 /** @throws DeployError `refused` if a host is neither in the config nor proven to be of its cluster */
 export async function demandSameCluster(target: DeployTarget): Promise<void> {

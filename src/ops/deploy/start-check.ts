@@ -197,6 +197,9 @@ async function linkConflictOf(next: LinkSecurity, old: LinkSecurity): Promise<st
 const nodePorts = ({ portStart, nodesPerServer }: ClusterConfig): readonly number[] =>
   Array.from({ length: nodesPerServer }, (_, node) => portStart + node);
 
+const sentinelPorts = (config: ClusterConfig): readonly number[] =>
+  config.sentinelPort === undefined ? [] : nodePorts({ ...config, portStart: config.sentinelPort });
+
 /** Checks the ports without which a start fails. @param host the address on which the server listens */
 async function checkPorts(
   { config, hosts, dataDirectory }: RuntimeSpec,
@@ -207,7 +210,13 @@ async function checkPorts(
   const freed =
     before === null
       ? []
-      : [...nodePorts(before), linkPortOf(before), before.metricsPort, controlEndpointsOf(before)[0]?.port];
+      : [
+          ...nodePorts(before),
+          linkPortOf(before),
+          before.metricsPort,
+          controlEndpointsOf(before)[0]?.port,
+          ...sentinelPorts(before),
+        ];
   const check = async (key: string, name: string, port: number): Promise<void> => {
     const errors = await Promise.all(
       (await listenAddresses(name)).map(address => listenError(address, port)),
@@ -224,6 +233,7 @@ async function checkPorts(
     await check(`${hostKey} and port_start`, host, port);
   await check(hostKey, host, 0);
   if (hosts !== null) await check('link_port', host, linkPortOf(config));
+  for (const port of sentinelPorts(config)) await check('sentinel_port', host, port);
   if (metricsPort === 0) return;
   if (
     hosts !== null &&

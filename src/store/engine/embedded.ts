@@ -19,6 +19,7 @@ import type {
   BatchId,
   CommandArguments,
   Engine,
+  LastLeader,
   LeaderHint,
   LogProgress,
   Outcome,
@@ -57,6 +58,8 @@ export interface EmbeddedNode {
   keyspace(): readonly Keyspace[];
   tally(): Readonly<Tally>;
   leader(): LeaderHint | null;
+  lastLeader(): LastLeader | null;
+  keyEvents(): string | null;
   level(): number;
   describe(): Readonly<Record<string, unknown>>;
 }
@@ -121,6 +124,8 @@ export class EmbeddedEngines {
       keyspace: () => this.#node.keyspace(),
       tally: () => this.#node.tally(),
       leader: () => this.#node.leader(),
+      lastLeader: () => this.#node.lastLeader(),
+      keyEvents: () => this.#node.keyEvents(),
       level: () => this.#node.level(),
       describe: () => this.#node.describe(),
     };

@@ -31,6 +31,11 @@ export interface LeaderHint {
   readonly port: number;
 }
 
+export interface LastLeader {
+  readonly node: number;
+  readonly term: number;
+}
+
 export interface LogProgress {
   /** Index of the last entry that is completely applied. */
   readonly appliedIndex: number;
@@ -167,6 +172,10 @@ export interface Engine {
   readonly tally?: () => Readonly<Tally>;
   /** Node that accepts writes at present, or null if unknown. */
   leader(): LeaderHint | null;
+  /** Returns the last leader that this node has known, also during an election. Absent or null if there is none. */
+  readonly lastLeader?: () => LastLeader | null;
+  /** Returns `notify-keyspace-events` as the log has it, or null if no client has set it. Absent if the engine has no log. */
+  readonly keyEvents?: () => string | null;
   /** Description of this engine for INFO and `RAFT STATUS`, as data that can be written as JSON. */
   describe(): Readonly<Record<string, unknown>>;
 }

@@ -50,6 +50,8 @@ const CORRECTIONS: readonly (readonly [wrong: string, right: string, commands: s
   ['adds |', 'never adds |', 'blmove brpoplpush lmove rpoplpush'],
   // Only the order differs.
   [`client|list -2 ${BETWEEN_LIST_AND_KILL}`, `${BETWEEN_LIST_AND_KILL} client|list -2`, 'client'],
+  // Two subcommands are new.
+  ['sentinels 3 |', 'sentinels 3 sentinel|ckquorum 3 sentinel|myid 2 |', 'sentinel'],
   // A monitoring tool needs no admin role.
   ['admin 0 0 0 @admin @dangerous', '0 0 0 @admin', 'latency slowlog'],
 ];

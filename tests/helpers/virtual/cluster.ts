@@ -51,7 +51,8 @@ function hostHere(
   hostRuntime(
     { spec, secrets: [], controlPort: control.port2, statusPort: status.port2, progress: sharedProgress() },
     clusterControl => createInterpreter(clusterControl),
-    () => Promise.reject(new Error('a cluster in virtual time has no control port')),
+    // A cluster in virtual time has no control port and no sentinel ports.
+    async () => ({ close: async () => {} }),
     launchNode,
   );
   const rpc = new RpcClient<RuntimeApi>(control.port1, 'the runtime', CALL_TIMEOUT_MS);

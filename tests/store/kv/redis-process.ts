@@ -19,7 +19,7 @@ type Version = number | 'valkey';
  * Returns the installed redis-server of this version, which can have the name `redis-server-8` if another version is also installed.
  * Returns null if there is none.
  */
-function serverOf(version: Version): string | null {
+export function serverOf(version: Version): string | null {
   const isOfVersion = (program: string): boolean =>
     spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout?.includes(
       version === 'valkey' ? 'Valkey server' : ` v=${version}.`,

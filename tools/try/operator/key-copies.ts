@@ -77,7 +77,7 @@ export class KeyCopies {
   /** Subscribers get no keyspace event for this, because no client of a real Redis would have written these keys. */
   async restore(copies: readonly KeyCopy[]): Promise<void> {
     this.hasWritten = true;
-    const events = await this.#setting(NOTIFY);
+    const events = await this.#events();
     if (events !== '') await this.#ask('CONFIG', 'SET', NOTIFY, '');
     try {
       for (const { database, key, payload, expiresAtMs } of copies) {
@@ -106,12 +106,17 @@ export class KeyCopies {
     if (copy?.payload == null || isForbidden || (policy.startsWith('volatile') && copy.expiresAtMs === null))
       return false;
     await this.restore([{ ...copy, payload: null }]);
-    const events = await this.#setting(NOTIFY);
+    const events = await this.#events();
     if (!/[eA]/.test(events)) return true;
     const { database, key } = name;
     if (events.includes('K')) await this.#ask('PUBLISH', `__keyspace@${database}__:${key}`, 'evicted');
     if (events.includes('E')) await this.#ask('PUBLISH', `__keyevent@${database}__:evicted`, key);
     return true;
+  }
+
+  /** This project's store sends events to the channels that name them, also while the setting is empty. */
+  async #events(): Promise<string> {
+    return (await this.#setting(NOTIFY)) || this.#setting('key-events-in-effect');
   }
 
   /** Returns an empty text if the server does not tell. */

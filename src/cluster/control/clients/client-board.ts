@@ -27,7 +27,7 @@ export interface RunningGateway {
 export type ClientGateway = {
   readonly [Method in keyof NodeClients]: (
     ...args: Parameters<NodeClients[Method]>
-  ) => Promise<ReturnType<NodeClients[Method]>>;
+  ) => Promise<Awaited<ReturnType<NodeClients[Method]>>>;
 };
 
 export interface ClientBoardOptions extends Omit<FaultListOptions, 'onExpired'> {

@@ -45,7 +45,7 @@ export interface NodeClients {
    * Cancels everything that clients have started but not finished, and resets the settings that they changed with
    * CONFIG. Connections and subscriptions stay.
    */
-  resetClients(): void;
+  resetClients(): Promise<void>;
   /** Starts or stops the reporting of calls. */
   recordCalls(isOn: boolean): void;
   /** Reports this mark after the reports of all replies so far. */

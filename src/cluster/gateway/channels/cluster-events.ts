@@ -13,18 +13,13 @@ export type StatusSource = Pick<ClusterHandle, 'status'>;
 
 export class ClusterEvents {
   readonly #cluster: StatusSource | null;
-  readonly #notify: (event: ClusterEvent, leader: number | null) => void;
+  readonly #notify: (event: ClusterEvent) => void;
   #poll: NodeJS.Timeout | null = null;
   #lastSequence = -1;
   #polling = false;
-  /** The leader after the last event that was reported. */
-  #leader: number | null = null;
 
-  /**
-   * @param cluster null if there is no cluster; then no events are reported
-   * @param notify called with the event and the leader before the event
-   */
-  constructor(cluster: StatusSource | null, notify: (event: ClusterEvent, leader: number | null) => void) {
+  /** @param cluster null if there is no cluster; then no events are reported */
+  constructor(cluster: StatusSource | null, notify: (event: ClusterEvent) => void) {
     this.#cluster = cluster;
     this.#notify = notify;
   }
@@ -49,10 +44,7 @@ export class ClusterEvents {
       const { events } = await this.#cluster.status();
       const last = this.#lastSequence;
       this.#lastSequence = events.at(-1)?.sequence ?? Math.max(last, 0);
-      for (const event of events) {
-        if (last >= 0 && event.sequence > last) this.#notify(event, this.#leader);
-        if (event.kind === 'leader') this.#leader = event.node;
-      }
+      for (const event of events) if (last >= 0 && event.sequence > last) this.#notify(event);
     } catch {
       // The runtime is closed or busy, so there are no events to report.
     } finally {

@@ -8,31 +8,31 @@
 
 import { CLUSTER_CHANNELS, type SubscriptionKind } from '../../../store/kv/channels/announcement.ts';
 import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.ts';
-import { type KeyEvent, keyEventsOf, namedEvent } from '../config/key-events.ts';
-import type { Settings } from '../config/settings.ts';
-import { type KeyWatch, SKIP_REASONS } from '../key-watch.ts';
 import {
-  EVERYONE,
-  isKeyEventName,
-  KEY_EVENTS,
-  type Reach,
-  type Subscriptions,
-  SWITCH_MASTER,
-} from './subscriptions.ts';
+  ALL_EVENTS,
+  type KeyEvent,
+  keyEventsOf,
+  namedEvent,
+  parseEventClasses,
+} from '../config/key-events.ts';
+import { type KeyWatch, SKIP_REASONS } from '../key-watch.ts';
+import { isSentinelChannel } from '../sentinel/sentinel-events.ts';
+import { EVERYONE, isKeyEventName, type Reach, type Subscriptions } from './subscriptions.ts';
 
 const TOO_MANY_EVENTS = 'which has missed messages: one transaction or script had more than 32 MiB of events';
 const LOADING = 'which would miss messages: it subscribed before this node had caught up';
 
-const NAMING_KEY_EVENTS: Reach = { prefix: KEY_EVENTS };
+const NAMING_KEY_EVENTS: Reach = { beginning: /^__key/ };
 
 /** The events of the cluster do not come from the log. */
 const isFedByLog = (_kind: unknown, name: string): boolean =>
-  name !== SWITCH_MASTER && !name.startsWith(CLUSTER_CHANNELS);
+  !isSentinelChannel(name) && !name.startsWith(CLUSTER_CHANNELS);
 
 export class LogFeed {
   readonly #subscriptions: Subscriptions;
   readonly #watch: KeyWatch;
-  readonly #settings: Pick<Settings, 'keyEvents' | 'hasSetKeyEvents'>;
+  readonly #setting: () => string | null;
+  #parsed: { readonly letters: string; readonly classes: ReadonlySet<string> | null } | undefined;
   readonly #messages: ChangeObserver = {
     needsOnlyKeys: true,
     keyChanged: () => undefined,
@@ -53,14 +53,11 @@ export class LogFeed {
     allChanged: () => undefined,
   };
 
-  constructor(
-    subscriptions: Subscriptions,
-    watch: KeyWatch,
-    settings: Pick<Settings, 'keyEvents' | 'hasSetKeyEvents'>,
-  ) {
+  /** @param setting returns `notify-keyspace-events`, or null if nobody has set it */
+  constructor(subscriptions: Subscriptions, watch: KeyWatch, setting: () => string | null) {
     this.#subscriptions = subscriptions;
     this.#watch = watch;
-    this.#settings = settings;
+    this.#setting = setting;
   }
 
   /** Call this when the subscriptions have changed. The feed observes the replica only for subscribers, because observing takes time. */
@@ -80,8 +77,10 @@ export class LogFeed {
   }
 
   #publishEvent(key: string, { name, class: letter }: KeyEvent, database: number): void {
-    const { keyEvents } = this.#settings;
-    if (!keyEvents.has(letter)) return;
+    const letters = this.#setting() ?? ALL_EVENTS;
+    if (this.#parsed?.letters !== letters) this.#parsed = { letters, classes: parseEventClasses(letters) };
+    const keyEvents = this.#parsed.classes;
+    if (keyEvents?.has(letter) !== true) return;
     if (keyEvents.has('K')) this.#deliverEvent(`__keyspace@${database}__:${key}`, name);
     if (keyEvents.has('E')) this.#deliverEvent(`__keyevent@${database}__:${name}`, key);
   }
@@ -93,11 +92,11 @@ export class LogFeed {
 
   /** Redis sends no key events until someone asks for them. So by default, only a subscription that names them gets them. */
   get #reach(): Reach {
-    return this.#settings.hasSetKeyEvents ? EVERYONE : NAMING_KEY_EVENTS;
+    return this.#setting() === null ? NAMING_KEY_EVENTS : EVERYONE;
   }
 
   readonly #getsKeyEvents = (kind: SubscriptionKind, name: string): boolean =>
-    name.startsWith(this.#reach.prefix) && isKeyEventName(kind, name);
+    this.#reach.beginning.test(name) && isKeyEventName(kind, name);
 
   /** A loading node cannot tell a new message from one that it replays. */
   #withhold(channel: string, isShard: boolean, reach: Reach): void {

@@ -38,8 +38,6 @@ export interface Subscriber {
 export type { SubscriptionKind };
 export const SUBSCRIPTION_KINDS: readonly SubscriptionKind[] = ['channel', 'pattern', 'shard'];
 
-export const SWITCH_MASTER = '+switch-master';
-
 /** The subscribers of one channel or pattern. */
 interface Audience {
   /** Null for a channel. */
@@ -51,13 +49,13 @@ interface Audience {
 
 /** The subscribers that may get a message which no client has published. A program that subscribes to `*` expects no such message. */
 export interface Reach {
-  /** Only patterns that begin with this text match. */
-  readonly prefix: string;
+  /** Only patterns that begin like this match. */
+  readonly beginning: RegExp;
   readonly forAdmins?: true;
 }
 
-export const EVERYONE: Reach = { prefix: '' };
-export const KEY_EVENTS = '__key';
+export const EVERYONE: Reach = { beginning: /^/ };
+const KEY_EVENTS = '__key';
 
 /** Whether a subscription can match a channel of key events. */
 export function isKeyEventName(kind: SubscriptionKind, name: string): boolean {
@@ -141,10 +139,10 @@ export class Subscriptions {
    * @returns the number of deliveries. A client that subscribed to the channel and to a matching pattern receives the message twice and
    * counts twice.
    */
-  deliver(channel: string, message: string, { prefix, forAdmins }: Reach): number {
+  deliver(channel: string, message: string, { beginning, forAdmins }: Reach): number {
     let count = send(this.#audiences.channel.get(channel), ['message', channel, message], forAdmins);
     for (const [pattern, audience] of this.#audiences.pattern) {
-      if (!pattern.startsWith(prefix)) continue;
+      if (!beginning.test(pattern)) continue;
       const isMatch = matchesPattern(audience, channel);
       if (audience.glob?.refusal != null)
         for (const subscriber of audience.spans.keys())
@@ -164,11 +162,11 @@ export class Subscriptions {
   }
 
   /** Returns the clients that a message to this channel would reach. */
-  subscribersOf(channel: string, isShard: boolean, { prefix }: Reach): readonly Subscriber[] {
+  subscribersOf(channel: string, isShard: boolean, { beginning }: Reach): readonly Subscriber[] {
     const direct = this.#audiences[isShard ? 'shard' : 'channel'].get(channel);
     const patterns = isShard ? [] : [...this.#audiences.pattern];
     const matching = patterns.filter(
-      ([name, audience]) => name.startsWith(prefix) && matchesPattern(audience, channel),
+      ([name, audience]) => beginning.test(name) && matchesPattern(audience, channel),
     );
     const reached = [direct, ...matching.map(([, audience]) => audience)];
     return reached.flatMap(audience => [...(audience?.spans.keys() ?? [])]);

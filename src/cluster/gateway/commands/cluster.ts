@@ -5,8 +5,7 @@
  * @module
  */
 import { type ErrorReply, error, OK, type Reply, verbatim } from '../../../store/kv/replies/reply.ts';
-import { sha1 } from '../../../store/kv/scripts/sha1.ts';
-import { announcedLeader, announcedNode, announcedNodes } from '../announced-nodes.ts';
+import { announcedLeader, announcedNode, announcedNodes, isHealthy, nodeId } from '../announced-nodes.ts';
 import type { NodeEndpoint } from '../config/options.ts';
 import type { Settings } from '../config/settings.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
@@ -16,19 +15,11 @@ import { dispatch } from './subcommands.ts';
 const NO_LEADER: ErrorReply = error('CLUSTERDOWN no leader is known');
 const DISABLED: ErrorReply = error('ERR This instance has cluster support disabled');
 
-/** Returns a node ID of 40 hexadecimal digits that depends only on the node's number and address. */
-export function nodeId({ node, host, port, listensOn = host }: NodeEndpoint): string {
-  return sha1(`${node} ${listensOn}:${port}`);
-}
-
 /**
  * The mode that INFO and HELLO report. Clients that read `cluster` refuse databases other than 0 and commands with keys in several slots.
  * Both work here unless followers redirect clients.
  */
 export const modeOf = ({ redirect }: Settings): string => (redirect ? 'cluster' : 'standalone');
-
-/** Whether clients can be sent to this node. */
-export const isHealthy = ({ isUp = true, canServe = isUp }: NodeEndpoint): boolean => canServe;
 
 interface Topology {
   readonly leader: NodeEndpoint | null;

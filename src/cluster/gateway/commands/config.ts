@@ -6,11 +6,12 @@
 
 import type { Engine } from '../../../store/engine/engine.ts';
 import { globMatcher } from '../../../store/kv/glob.ts';
-import { error, OK, type Reply } from '../../../store/kv/replies/reply.ts';
-import { formatEventClasses, parseEventClasses } from '../config/key-events.ts';
+import { type ErrorReply, error, OK, type Reply } from '../../../store/kv/replies/reply.ts';
+import { ALL_EVENTS, formatEventClasses, parseEventClasses } from '../config/key-events.ts';
 import type { GatewayLimits } from '../config/options.ts';
-import { memoryLimitOf, type Settings } from '../config/settings.ts';
+import { keyEventsAt, memoryLimitOf, type Settings } from '../config/settings.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
+import { canLogKeyEvents, logKeyEvents } from '../logged-key-events.ts';
 import { permissionRefusal } from '../permission.ts';
 import { fromWire, toWire } from '../wire-text.ts';
 import { writeCopies } from '../write-copies.ts';
@@ -65,6 +66,10 @@ const count = (
   },
 });
 
+const KEY_EVENTS = 'notify-keyspace-events';
+
+const lettersOf = (text: string): string => formatEventClasses(parseEventClasses(text) ?? new Set());
+
 const REAL: readonly (readonly [string, Parameter])[] = [
   ['maxclients', limit('clients')],
   ['client-output-limit', limit('outputLimitBytes')],
@@ -118,17 +123,20 @@ const REAL: readonly (readonly [string, Parameter])[] = [
     },
   ],
   [
-    'notify-keyspace-events',
+    KEY_EVENTS,
     {
-      get: ({ keyEvents }) => formatEventClasses(keyEvents),
+      get: (settings, engine) => lettersOf(keyEventsAt(settings, engine) ?? ''),
       set: (settings, value) => {
         const classes = parseEventClasses(value);
         if (classes === null) return "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
-        settings.keyEvents = classes;
-        settings.hasSetKeyEvents = true;
+        settings.keyEvents = [...classes].join('');
         return null;
       },
     },
+  ],
+  [
+    'key-events-in-effect',
+    { get: (settings, engine) => lettersOf(keyEventsAt(settings, engine) ?? ALL_EVENTS) },
   ],
   ['port', { get: settings => String(settings.port) }],
   ['bind', { get: settings => settings.listenHost }],
@@ -175,7 +183,15 @@ const PARAMETERS: ReadonlyMap<string, Parameter> = new Map([
 
 const MAX_PATTERN_CHARACTERS = 256;
 
-function get(_client: Client, args: readonly string[], { settings, engine }: GatewayServices): Reply {
+/** Another node may have acknowledged a new setting of the key events. Without a leader, and for a pattern, the node tells what it has. */
+function get(_client: Client, args: readonly string[], gateway: GatewayServices): Reply | Promise<Reply> {
+  const { engine } = gateway;
+  const isLogged = canLogKeyEvents(engine) && args.some(name => name.toLowerCase() === KEY_EVENTS);
+  if (!isLogged || engine.leader() === null) return valuesOf(args, gateway);
+  return gateway.catchUp().then(() => valuesOf(args, gateway));
+}
+
+function valuesOf(args: readonly string[], { settings, engine }: GatewayServices): Reply {
   const patterns = args.map(glob => globMatcher(glob.slice(0, MAX_PATTERN_CHARACTERS).toLowerCase()));
   const items: string[] = [];
   for (const [name, parameter] of PARAMETERS) {
@@ -184,17 +200,8 @@ function get(_client: Client, args: readonly string[], { settings, engine }: Gat
   return { kind: 'map', items };
 }
 
-/** Sets all parameters, or none if one of them is invalid. */
-function set(
-  client: Client,
-  args: readonly string[],
-  { settings, engine, idle, tracking }: GatewayServices,
-): Reply {
-  if (args.length % 2 === 1) return error("ERR wrong number of arguments for 'config|set' command");
-  // Spring Session and other libraries turn on the events that they need when they start.
-  const setsOnlyEvents = args.length === 2 && args[0]?.toLowerCase() === 'notify-keyspace-events';
-  const refusal = setsOnlyEvents ? null : permissionRefusal(client.state, 'admin', 'config|set');
-  if (refusal !== null) return refusal;
+/** Returns the settings with all changes, or the error for an invalid one. */
+function changed(args: readonly string[], { settings, engine }: GatewayServices): Settings | ErrorReply {
   const trial = { ...settings };
   const seen = new Set<Parameter>();
   for (let at = 0; at < args.length; at += 2) {
@@ -213,10 +220,29 @@ function set(
       return error(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);
     }
   }
-  Object.assign(settings, trial, { original: settings.original ?? { ...settings } });
-  idle.setTimeout(settings.idleSeconds);
-  tracking.shrink();
-  return OK;
+  return trial;
+}
+
+/** Sets all parameters, or none if one of them is invalid. */
+function set(client: Client, args: readonly string[], gateway: GatewayServices): Reply | Promise<Reply> {
+  const { settings, engine, idle, tracking } = gateway;
+  if (args.length % 2 === 1) return error("ERR wrong number of arguments for 'config|set' command");
+  const setsEvents = args.some((name, at) => at % 2 === 0 && name.toLowerCase() === KEY_EVENTS);
+  // Spring Session and other libraries turn on the events that they need when they start.
+  const refusal =
+    setsEvents && args.length === 2 ? null : permissionRefusal(client.state, 'admin', 'config|set');
+  if (refusal !== null) return refusal;
+  const apply = (): Reply => {
+    const next = changed(args, gateway);
+    if ('kind' in next) return next;
+    Object.assign(settings, next, { original: settings.original ?? { ...settings } });
+    idle.setTimeout(settings.idleSeconds);
+    tracking.shrink();
+    return OK;
+  };
+  if (!setsEvents || !canLogKeyEvents(engine)) return apply();
+  const trial = changed(args, gateway);
+  return 'kind' in trial ? trial : logKeyEvents(trial.keyEvents, gateway).then(failure => failure ?? apply());
 }
 
 export const CONFIG_COMMANDS: readonly GatewayCommand[] = [

@@ -5,9 +5,8 @@
  */
 import type { LeaderHint } from '../../../store/engine/engine.ts';
 import type { Reply } from '../../../store/kv/replies/reply.ts';
-import { type Asker, announcedLeader, announcedNodes } from '../announced-nodes.ts';
+import { type Asker, announcedLeader, announcedNodes, isHealthy } from '../announced-nodes.ts';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.ts';
-import { isHealthy } from './cluster.ts';
 
 export interface Replica {
   readonly host: string;

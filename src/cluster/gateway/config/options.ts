@@ -105,6 +105,11 @@ export interface GatewayOptions {
   readonly firstDatabase?: number;
   /** False if this node presents itself as a standalone Redis: a master without replicas that refuses CLUSTER. Default: true. */
   readonly cluster?: boolean;
+  /** Name of the master in SENTINEL. Default: `mymaster`. */
+  readonly sentinelName?: string;
+  readonly hasSentinelPort?: boolean;
+  /** The first value of `notify-keyspace-events`. */
+  readonly keyEvents?: string | undefined;
   /** Whether reads use the leader's lease instead of ReadIndex. Default: false. */
   readonly leaseReads?: boolean;
   /** Time for which the engine tries to execute a request. */

@@ -5,11 +5,12 @@
  */
 
 import { listenHost } from '../../../base/addresses/listen-addresses.ts';
+import { DEFAULT_CONFIG } from '../../../base/config/cluster-config.ts';
+import type { Engine } from '../../../store/engine/engine.ts';
 import { type DataLimit, NO_STORE_LIMIT, type StoreLimit } from '../../../store/kv/limits.ts';
 import { OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.ts';
 import type { ErrorReply } from '../../../store/kv/replies/reply.ts';
 import type { Sharing } from '../../node-worker/node-gateway.ts';
-import { ALL_EVENTS, parseEventClasses } from './key-events.ts';
 import {
   DEFAULT_GATEWAY_LIMITS,
   type GatewayLimits,
@@ -60,10 +61,10 @@ export interface Settings {
   trackedKeys: number;
   /** Values of the Redis settings that have no effect here. */
   kept: ReadonlyMap<string, string>;
-  /** Letters of `notify-keyspace-events`. */
-  keyEvents: ReadonlySet<string>;
-  /** Whether a client has set them. */
-  hasSetKeyEvents: boolean;
+  /** Letters of `notify-keyspace-events` from the config, or from a client while the log cannot hold them. Null if neither has set them. */
+  keyEvents: string | null;
+  readonly sentinelName: string;
+  readonly hasSentinelPort: boolean;
   readonly dataLimit: StoreLimit;
   readonly sharing: Sharing | null;
   readonly dataBytes: () => number;
@@ -91,7 +92,11 @@ export function batchLimitOf({ dataLimit, maxMemoryBytes, dataBytes }: Settings)
   return { ...limit, bytes, isFull: limit.isFull || dataBytes() >= maxMemoryBytes };
 }
 
-/** Undoes every `CONFIG SET`. */
+/** Returns the letters of `notify-keyspace-events`, or null if nobody has set them. Those in the log come first. */
+export const keyEventsAt = (settings: Settings, engine: Pick<Engine, 'keyEvents'>): string | null =>
+  engine.keyEvents?.() ?? settings.keyEvents;
+
+/** Undoes every `CONFIG SET` of this gateway. */
 export function restoreSettings(settings: Settings): void {
   if (settings.original !== null) Object.assign(settings, settings.original);
 }
@@ -126,8 +131,9 @@ export function settingsOf(options: GatewayOptions): Settings {
     sharing: options.sharing ?? null,
     trackedKeys: 1_000_000,
     kept: new Map(),
-    keyEvents: parseEventClasses(ALL_EVENTS) ?? new Set(),
-    hasSetKeyEvents: false,
+    keyEvents: options.keyEvents ?? null,
+    sentinelName: options.sentinelName ?? DEFAULT_CONFIG.sentinelName,
+    hasSentinelPort: options.hasSentinelPort ?? false,
     dataBytes: options.dataBytes ?? (() => 0),
     original: null,
   };

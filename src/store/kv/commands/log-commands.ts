@@ -34,6 +34,8 @@ export const OPCODE_PUBLISH = 906;
 export const OPCODE_WATCH = 924;
 /** Sets `LoggedLimit.members` to its argument. */
 export const OPCODE_LIMITS = 925;
+/** Sets `notify-keyspace-events` to its argument. Without an argument, removes the setting. */
+export const OPCODE_KEY_EVENTS = 931;
 
 export const isWaitOpcode = (opcode: number): boolean =>
   opcode >= WAIT_OPCODES.wait && opcode <= WAIT_OPCODES.accept && opcode !== OPCODE_PUBLISH;
@@ -57,6 +59,11 @@ function clock(context: Context, args: readonly string[]): Reply {
 
 function limits({ loggedLimit }: Context, [members = '']: readonly string[]): Reply {
   loggedLimit.members = members;
+  return OK;
+}
+
+function keyEvents(context: Context, [letters]: readonly string[]): Reply {
+  context.keyEvents = letters ?? null;
   return OK;
 }
 
@@ -116,6 +123,18 @@ export const LOG_COMMANDS: readonly Command[] = [
     keys: NO_KEYS,
     summary: 'Stores the data limits of the members',
     execute: limits,
+  },
+  {
+    name: 'log.key-events',
+    opcode: OPCODE_KEY_EVENTS,
+    arity: -1,
+    cost: BY_ARGUMENTS,
+    access: 'write',
+    growth: 'never',
+    family: 'raft',
+    keys: NO_KEYS,
+    summary: 'Stores which key events the nodes publish',
+    execute: keyEvents,
   },
   {
     name: 'log.hold',

@@ -79,6 +79,8 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   /** Cache of compiled scripts. Short-lived states share one `ScriptHome`, otherwise each would compile every script again. */
   scriptHome = new ScriptHome();
   readonly loggedLimit = new LoggedLimit();
+  /** The letters of `notify-keyspace-events`; null if no client has set them. No command reads them, so the hash leaves them out. */
+  keyEvents: string | null = null;
   readonly budget = new EntryBudget(() => this.dataBytes);
   /** Reads have a meter of their own, because they run in the pauses of an entry, and on one replica only. */
   readMeter = new WorkMeter();

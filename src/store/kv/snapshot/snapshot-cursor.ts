@@ -18,7 +18,7 @@ import { violated } from '../assert.ts';
 import type { BegunBatch } from '../batch/batch-parts.ts';
 import { ByteWriter } from '../bytes/byte-writer.ts';
 import { KvError } from '../kv-error.ts';
-import { LOGGED_LIMIT_LEVEL } from '../level.ts';
+import { KEY_EVENTS_LEVEL, LOGGED_LIMIT_LEVEL } from '../level.ts';
 import type { ScriptsCopy } from '../scripts/loaded-scripts.ts';
 import type { Session } from '../sessions.ts';
 import type { KeyTable } from '../store/key-table.ts';
@@ -117,10 +117,12 @@ export class SnapshotCursor {
     if (!watchVersions.isUnused) writeRecord(this.#out, RECORD.watches, () => watchVersions.write(this.#out));
     if (state.hosts !== null)
       writeRecord(this.#out, RECORD.hosts, () => this.#out.text(JSON.stringify(state.hosts)));
-    const { loggedLimit } = state.context;
+    const { loggedLimit, keyEvents } = state.context;
     if (state.level >= LOGGED_LIMIT_LEVEL && !loggedLimit.isUnused)
       writeRecord(this.#out, RECORD.limit, () => loggedLimit.write(this.#out));
     state.context.subscribers.write(this.#out, write => writeRecord(this.#out, RECORD.subscribers, write));
+    if (state.level >= KEY_EVENTS_LEVEL && keyEvents !== null)
+      writeRecord(this.#out, RECORD.keyEvents, () => this.#out.text(keyEvents));
     writeDatabases(this.#out, this.#databases);
     state.databases.setCapture(this);
     state.sessions.setCapture(this);

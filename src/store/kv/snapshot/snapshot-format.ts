@@ -4,7 +4,7 @@
  * ```
  * stream  = u32 SNAPSHOT_MAGIC, u32 level (level.ts), records
  * record  = u8 kind, u32 length of the rest, rest
- * records = header, clock?, micros?, parity?, deferred…, waiters?, watches?, hosts?, limit?, subscribers…,
+ * records = header, clock?, micros?, parity?, deferred…, waiters?, watches?, hosts?, limit?, subscribers…, keyEvents?,
  *           (string | collection, elements… | session)…, trailer
  *
  * header      f64 lastApplied, lastTerm, logTimeMs, changeCount, keys, sessions, nextSessionId, sessionUses,
@@ -21,6 +21,7 @@
  * limit       f64 start of the reserve, f64 credit, text limits of the members, optionally f64 last limit with room (logged-limit.ts);
  *             missing: Infinity, 0, none, Infinity
  * subscribers u32 node, text topic, f64 count, u8: 1 if the count is outdated (channels/subscriber-counts.ts)
+ * keyEvents   text: the letters of `notify-keyspace-events`; missing: no client has set them
  * string      u32 slot, f64 deadlineMs, f64 version, text key, text value
  * collection  u32 slot, f64 deadlineMs, f64 version, text key, u8 type, u32 number of elements
  * elements    u32 slot, u32 count, count texts (a hash: field, value, field, …)
@@ -73,6 +74,7 @@ export const RECORD = {
   limit: 27,
   micros: 28,
   subscribers: 29,
+  keyEvents: 40,
 } as const;
 
 export interface SnapshotHeader {

@@ -206,6 +206,9 @@ export class Restorer {
       case RECORD.subscribers:
         this.#state.context.subscribers.read(input);
         break;
+      case RECORD.keyEvents:
+        this.#state.context.keyEvents = input.text();
+        break;
       case RECORD.parity:
         this.#state.parity = input.u32() === 0 ? 0 : 1;
         break;

@@ -96,7 +96,7 @@ test(
     };
     const [relay, named] = [
       await listen('*', '*:set', '_*'),
-      await listen('__keyevent*', '+*', '__cluster*leader'),
+      await listen('__keyevent*', '+sw*', '__cluster*leader'),
     ];
     const writer = await connect(follower);
     await sleep(500);
@@ -104,7 +104,7 @@ test(
     await cluster.kill(leader);
     await sleep(3000);
     assert.deepEqual([...relay], ['news', '+switch-master']);
-    assert.deepEqual([...named], ['__keyevent@0__:set', '+switch-master', '__cluster__:leader']);
+    assert.deepEqual(named, new Set(['__keyevent@0__:set', '+switch-master', '__cluster__:leader']));
     await writer.config('SET', 'notify-keyspace-events', 'AE');
     await writer.del('k');
     await sleep(100);
