@@ -11,6 +11,7 @@ import { Resender } from '../store/node/resend/resender.ts';
 import { Proposals } from '../store/node/writes/proposals.ts';
 import type { RaftConfig } from '../store/raft/config.ts';
 import { refuseVote } from '../store/raft/election.ts';
+import { Link } from '../store/raft/flow/link.ts';
 import { RaftLog } from '../store/raft/log/log.ts';
 import { Raft } from '../store/raft/raft.ts';
 import { RaftState } from '../store/raft/state.ts';
@@ -32,7 +33,7 @@ export const PAPER_CONFIG: Partial<RaftConfig> = {
   preVote: false,
   checkQuorum: false,
   concedes: false,
-  spareAnswers: false,
+  optionalReplies: false,
   thriftyBytes: 0,
 };
 /** All nodes tick at the same moments, so that the seed does not decide when a heartbeat leaves. */
@@ -115,6 +116,14 @@ function plainReplication(patches: Patches): void {
     original =>
       function (count, bytes) {
         original.call(this, count, bytes);
+      },
+  );
+  patches.method(
+    Link,
+    'sent',
+    original =>
+      function () {
+        original.call(this);
         this.noteLoss();
       },
   );

@@ -5,8 +5,8 @@
  */
 import { SnapshotInbox } from '../../store/node/snapshots/snapshot-inbox.ts';
 import { SnapshotTransfers } from '../../store/node/snapshots/snapshot-transfers.ts';
+import { SendWindow } from '../../store/raft/flow/send-window.ts';
 import { Raft } from '../../store/raft/raft.ts';
-import { SendWindow } from '../../store/raft/tracker/send-window.ts';
 import type { Mutant } from './mutant.ts';
 
 const SOURCE = 'raftkv 0.16.0';
@@ -81,7 +81,7 @@ export const CATCH_UP_MUTANTS: readonly Mutant[] = [
     source: SOURCE,
     install: patches =>
       patches.getter(Raft, 'neededAfter', (raft, original) => {
-        const { members } = raft.inspect().tracker;
+        const members = raft.status().progress;
         const isSilent = members.some(({ heldIndex, recentActive }) => heldIndex !== null && !recentActive);
         return isSilent ? Number.POSITIVE_INFINITY : original();
       }),

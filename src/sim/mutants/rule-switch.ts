@@ -14,7 +14,7 @@ type Settings = Partial<RaftState['config']>;
 
 const SETTINGS: Partial<Record<RuleName, Settings>> = {
   // The leader spares messages only because the check notices a silent member.
-  'check-quorum': { checkQuorum: false, spareAnswers: false, thriftyBytes: 0 },
+  'check-quorum': { checkQuorum: false, optionalReplies: false, thriftyBytes: 0 },
   'pre-vote': { preVote: false },
 };
 

@@ -6,7 +6,6 @@
 
 import { sendAppend } from './replication.ts';
 import type { RaftState } from './state.ts';
-import { sendAwaited } from './thrift.ts';
 import type { Progress } from './tracker/progress.ts';
 import { NONE, type RaftId } from './types/ids.ts';
 
@@ -52,7 +51,7 @@ export function notifyCommitOnTick(state: RaftState): void {
 export function awaitCommit(state: RaftState, id: RaftId, index = state.log.lastIndex): void {
   const progress = state.tracker.get(id);
   if (!state.config.deferCommitNotice || id === state.id || progress === undefined) return;
-  sendAwaited(state, progress, index);
+  state.flow.awaited(progress, index);
   if (progress.sentCommit >= index) return;
   const indexes = state.awaitingCommit.get(id) ?? [];
   const before = indexes.findLastIndex(other => other <= index);

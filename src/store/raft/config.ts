@@ -66,20 +66,15 @@ export interface RaftConfig {
    * next tick. Default false.
    */
   readonly lazyCommitNotice?: boolean;
-  /**
-   * Maximum size of the unacknowledged entries that the leader sends again, in bytes. The leader repeats them together with the next entries
-   * to a member that loses messages, and in `Raft.resend`. Lost entries are thus sent again at once while replication continues. Default 0:
-   * after a loss the leader sends one message at a time and waits for its reply, and it retries with the next heartbeat.
-   */
+  /** The flow control (`flow/flow.ts`): `plain` is that of etcd-io/raft. Only `paced` reads the next three settings. Default `plain`. */
+  readonly flow?: 'plain' | 'paced';
+  /** Maximum size of the unacknowledged entries that the leader sends again in one message (`flow/resending.ts`). Default 64 KiB. */
   readonly repeatBytes?: number;
-  /**
-   * Heartbeats without news are marked quiet also for members that have not replied since the last quorum check, as long as the members that
-   * must reply form a majority (`leader.ts`). Default false.
-   */
-  readonly spareAnswers?: boolean;
+  /** Only a majority must reply between two quorum checks (`flow/optional-replies.ts`). Default false. */
+  readonly optionalReplies?: boolean;
   /**
    * The leader sends new entries at once only to as many voters as form a majority. The other voters get them with the next tick, or when
-   * this many bytes of payload wait for them (`thrift.ts`). Needs `checkQuorum`. Default 0: all members get them at once.
+   * this many bytes of payload wait for them (`flow/thrift.ts`). Needs `checkQuorum`. Default 0: all members get them at once.
    */
   readonly thriftyBytes?: number;
   /**
@@ -127,8 +122,9 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
     disableProposalForwarding: false,
     deferCommitNotice: false,
     lazyCommitNotice: false,
-    repeatBytes: 0,
-    spareAnswers: false,
+    flow: 'plain',
+    repeatBytes: 64 * 1024,
+    optionalReplies: false,
     thriftyBytes: 0,
     batchTicks: 1,
     disableConfChangeValidation: false,

@@ -144,7 +144,7 @@ export function answerVote(state: RaftState, request: RequestVote): void {
     const candidate = { index: request.lastLogIndex, term: request.lastLogTerm };
     refuseVote(state, request, { why: 'log-behind', own, candidate });
     if (!state.mayCampaign) campaignAsLastResort(state);
-    else if (request.type === 'PreVote') hastenCampaign(state);
+    else if (request.type === 'PreVote') shortenElectionTimeout(state);
     return;
   }
   state.sendAfterAppend(reply(state, request, request.term, false));
@@ -205,17 +205,17 @@ function campaignAsLastResort(state: RaftState): void {
  * Rejecting a vote request divides the rest of the node's election timeout by this factor. It is not reduced to zero, because several
  * members may reject the same candidate at the same moment.
  */
-const HASTE = 8;
+const TIMEOUT_DIVISOR = 8;
 
 /**
  * Brings this node's own election forward. A pre-vote request was rejected because the candidate lacks entries that this node received
- * earlier (`thrift.ts`). This node also misses the leader and can win, so its longer random timeout must not delay the election.
+ * earlier (`flow/thrift.ts`). This node also misses the leader and can win, so its longer random timeout must not delay the election.
  * The next message from a leader restarts the whole timeout.
  */
-function hastenCampaign(state: RaftState): void {
-  const { config, role, electionElapsed, electionTimeout } = state;
-  if (config.thriftyBytes === 0 || role !== 'follower') return;
-  const remaining = 1 + Math.floor(Math.max(0, electionTimeout - electionElapsed) / HASTE);
+function shortenElectionTimeout(state: RaftState): void {
+  const { flow, role, electionElapsed, electionTimeout } = state;
+  if (!flow.defersEntries || role !== 'follower') return;
+  const remaining = 1 + Math.floor(Math.max(0, electionTimeout - electionElapsed) / TIMEOUT_DIVISOR);
   state.electionElapsed = Math.max(electionElapsed, electionTimeout - remaining);
 }
 

@@ -9,7 +9,6 @@ import { proposeAsLeader } from './proposal.ts';
 import { broadcastMissing } from './replication.ts';
 import { stepDown } from './roles.ts';
 import type { RaftState } from './state.ts';
-import { endThrift } from './thrift.ts';
 import { applyChange, type Membership, restoreMembership } from './tracker/changer.ts';
 import type { ConfChange } from './types/conf-change.ts';
 import { EMPTY_DATA } from './types/entry.ts';
@@ -25,7 +24,7 @@ function switchTo(state: RaftState, membership: Membership): void {
     if (config.stepDownOnRemoval) stepDown(state, { why: 'removed' });
     return;
   }
-  endThrift(state);
+  state.flow.endDeferral();
   // The new quorum may already have more entries. New members get their first probe.
   if (!advanceCommit(state)) broadcastMissing(state);
   if (!tracker.isVoter(state.transferee)) state.transferee = NONE;

@@ -8,7 +8,6 @@
 import { payloadBytes, REFUSED_CHANGE_DATA } from './log/entry-size.ts';
 import { replicate } from './replication.ts';
 import type { RaftState } from './state.ts';
-import { startRaceIfDue } from './thrift.ts';
 import { applyChange, isJoint } from './tracker/changer.ts';
 import { decodeConfChange } from './types/conf-change.ts';
 import type { Entry } from './types/entry.ts';
@@ -96,6 +95,5 @@ export function proposeAsLeader(state: RaftState, drafts: readonly EntryDraft[])
   });
   if (!appendToOwnLog(state, checked)) throw new RaftError('proposal-dropped');
   state.pendingConfIndex = pendingIndex;
-  startRaceIfDue(state, 'entry', state.log.lastIndex);
   replicate(state, payloadBytes(checked));
 }

@@ -5,23 +5,23 @@
  * @module
  */
 
+import { chooseFlow } from './choose-flow.ts';
 import { type CommittedEntry, learnCommit } from './commit-hint.ts';
 import { awaitCommit, notifiesCommitOnTick } from './commit-notice.ts';
 import { type RaftConfig, resolveConfig } from './config.ts';
 import { endElectionTimeout, sendVoteRequests } from './election.ts';
+import type { SendWindow } from './flow/send-window.ts';
 import { tickElection } from './follower.ts';
 import { tickLeader } from './leader.ts';
 import { RaftLog } from './log/log.ts';
 import type { LogReader } from './log/log-reader.ts';
 import { applyConfChange, restoreConfiguration } from './membership.ts';
 import { ReadyBuilder } from './ready-builder.ts';
-import { broadcastCommitted, resend, resendOnRequest } from './replication.ts';
+import { broadcastCommitted } from './replication.ts';
 import { becomeFollower } from './roles.ts';
 import { RaftState } from './state.ts';
 import { type RaftStatus, statusOf } from './status.ts';
 import { checkOrigin, stepMessage } from './step.ts';
-import { endThrift, hasDeferredEntries } from './thrift.ts';
-import type { SendWindow } from './tracker/send-window.ts';
 import {
   type ConfChange,
   type ConfChangeOperation,
@@ -49,7 +49,7 @@ export class Raft {
       maxApplyingBytes: resolved.maxCommittedBytesPerReady,
       applyUnstable: !resolved.asyncStorageWrites,
     });
-    const state = new RaftState(resolved, log);
+    const state = new RaftState(resolved, log, chooseFlow);
     const { hardState, confState } = reader.initialState();
     restoreConfiguration(state, confState);
     if (hardState !== null) {
@@ -137,11 +137,10 @@ export class Raft {
 
   /** Number of ticks until the next tick that may have an effect: a heartbeat, a quorum check or an election. At least 1. */
   get ticksUntilDue(): number {
-    const { role, config, heartbeatElapsed, electionElapsed, electionTimeout, reads, now } = this.#state;
+    const { role, config, heartbeatElapsed, electionElapsed, electionTimeout, flow, now } = this.#state;
     if (role !== 'leader') return Math.max(1, electionTimeout - electionElapsed);
     const due = Math.min(config.heartbeatTicks - heartbeatElapsed, config.electionTicks - electionElapsed);
-    const owesSomething =
-      notifiesCommitOnTick(this.#state) || hasDeferredEntries(this.#state) || reads.thriftySince !== null;
+    const owesSomething = notifiesCommitOnTick(this.#state) || flow.awaitsBatchTick;
     const untilBatch = owesSomething ? config.batchTicks - (now % config.batchTicks) : due;
     return Math.max(1, Math.min(due, untilBatch));
   }
@@ -180,21 +179,21 @@ export class Raft {
   /** Leader: the window for the chunks to `id`. Null unless the core waits for a snapshot to reach that member. */
   windowOfSnapshot(id: RaftId): SendWindow | null {
     const progress = this.#state.tracker.get(id);
-    return progress?.state === 'snapshot' ? progress.inflights.window : null;
+    return progress?.state === 'snapshot' ? this.#state.flow.windowOf(progress) : null;
   }
 
   /** Leader: the members that catch up need the log after this index. Infinite if the log can serve none of them. */
   get neededAfter(): number {
-    const { tracker, log } = this.#state;
+    const { tracker, log, flow } = this.#state;
     const served = tracker.members.filter(
       ({ next, pendingSnapshot }) => Math.max(next, pendingSnapshot + 1) >= log.firstIndex,
     );
-    return Math.min(...served.flatMap(({ heldIndex }) => heldIndex ?? []));
+    return Math.min(...served.flatMap(member => flow.heldIndex(member) ?? []));
   }
 
   /** Leader: sends all entries to all members at once, until the next quorum check. */
   endThrift(): void {
-    endThrift(this.#state);
+    this.#state.flow.endDeferral();
   }
 
   /** Advances the time by one tick. */
@@ -296,17 +295,17 @@ export class Raft {
   }
 
   /**
-   * Leader: sends unacknowledged entries again (`repeatBytes`). The caller uses this when a commit takes so long that messages were probably
+   * Leader: sends unacknowledged entries again, if its flow does so. The caller uses this when a commit takes so long that messages were probably
    * lost.
    */
   resend(): void {
-    if (this.#state.role === 'leader') resend(this.#state);
+    if (this.#state.role === 'leader') this.#state.flow.resend();
   }
 
   /** Leader: refills the `ResendBudget` of a member, because the caller has proof that its link loses messages. */
   lossProven(id: RaftId): void {
     const progress = this.#state.tracker.get(id);
-    progress?.budget.refill(progress.match, progress.next);
+    if (progress !== undefined) this.#state.flow.lossProven(progress);
   }
 
   /** Number of pre-votes and elections that this node has started. */
@@ -322,7 +321,8 @@ export class Raft {
   /** Leader: sends a member its unacknowledged entries and the commit index again, because the member reports that it still waits for them. */
   resendTo(id: RaftId): void {
     if (this.#state.role !== 'leader') return;
-    resendOnRequest(this.#state, id);
+    const progress = this.#state.tracker.get(id);
+    if (progress !== undefined && id !== this.id) this.#state.flow.resendTo(progress);
     awaitCommit(this.#state, id);
   }
 

@@ -35,10 +35,6 @@ export class ReadOnly implements AckedIndexes {
   readonly #acked = new Map<RaftId, number>();
   /** Requests that wait until the leader commits the first entry of its own term. */
   #early: ReadRequest[] = [];
-  /** Tick since which reads have been waiting for replies from a bare majority. Null if none are waiting or all members were asked. */
-  thriftySince: number | null = null;
-  /** A bare majority took too long, so all members are asked until the next quorum check. */
-  asksEveryone = false;
 
   /** Position that heartbeats carry, or 0 if nothing waits for confirmation. */
   get heartbeatPosition(): number {
@@ -93,8 +89,6 @@ export class ReadOnly implements AckedIndexes {
   reset(): void {
     this.#pending = [];
     this.#early = [];
-    this.thriftySince = null;
-    this.asksEveryone = false;
     this.#acked.clear();
   }
 }

@@ -7,7 +7,6 @@ import { awaitCommit } from './commit-notice.ts';
 import type { ReadRequest } from './read-only.ts';
 import { broadcastHeartbeat } from './replication.ts';
 import type { RaftState } from './state.ts';
-import { startRaceIfDue } from './thrift.ts';
 import { NONE, type RaftId } from './types/ids.ts';
 import type { HeartbeatReply } from './types/message.ts';
 
@@ -20,38 +19,15 @@ function answer(state: RaftState, to: RaftId, index: number, context: string): v
   awaitCommit(state, to, index);
 }
 
-/** Number of ticks after which the leader also asks the members that it did not ask at first. */
-const TIMEOUT_TICKS = 2;
-
-/**
- * Asks the followers to confirm that this node is still the leader. First it asks only the members that get new entries at once, which form
- * a majority with this node (`thrift.ts`). The other members are asked only if this takes too long.
- */
+/** Asks the members to confirm this leader. The flow may choose to ask only as many as form a majority. */
 function ask(state: RaftState): void {
-  const { reads, tracker } = state;
-  startRaceIfDue(state, 'read', reads.heartbeatPosition);
-  const isThrifty = !reads.asksEveryone && tracker.members.some(({ isDeferred }) => isDeferred);
-  broadcastHeartbeat(state, isThrifty);
-  if (isThrifty) reads.thriftySince ??= state.now;
-}
-
-/** Called at each tick: asks all members if a bare majority took too long. */
-export function askMore(state: RaftState): void {
-  const { reads, now, config } = state;
-  if (reads.thriftySince === null || now - reads.thriftySince <= (TIMEOUT_TICKS - 1) * config.batchTicks)
-    return;
-  reads.thriftySince = null;
-  if (!reads.isWaiting) return;
-  reads.asksEveryone = true;
-  broadcastHeartbeat(state);
+  broadcastHeartbeat(state, state.flow.beginRead(state.reads.heartbeatPosition));
 }
 
 /** Handles a read request of this node or of a follower. */
 export function readIndex(state: RaftState, request: ReadRequest): void {
   if (state.reads.isFull) return;
-  if (state.config.repeatBytes > 0 && state.reads.isWaitingFor(request)) {
-    // The node has repeated its request, so a heartbeat or its reply was probably lost.
-    state.reads.asksEveryone = true;
+  if (state.reads.isWaitingFor(request) && state.flow.repeatRead()) {
     ask(state);
     return;
   }
@@ -87,9 +63,7 @@ export function releaseDeferredReads(state: RaftState): void {
 export function confirmReads(state: RaftState, reply: HeartbeatReply): void {
   const { reads, tracker } = state;
   const confirmed = reads.acknowledge(reply.from, reply.readSequence, tracker.configuration);
-  if (confirmed.length > 0 && reads.thriftySince !== null) {
-    reads.thriftySince = reads.isWaiting ? state.now : null;
-  }
+  if (confirmed.length > 0) state.flow.readsConfirmed();
   for (const { from, index, context } of confirmed) {
     if (state.listener.watchesRequests) state.listener.decided({ kind: 'read-confirmed', context });
     answer(state, from, index, context);

@@ -6,7 +6,6 @@
 
 import { sendAppend } from './replication.ts';
 import type { RaftState } from './state.ts';
-import { endDeferral } from './thrift.ts';
 import type { Progress } from './tracker/progress.ts';
 import { NONE } from './types/ids.ts';
 
@@ -26,7 +25,7 @@ export function startTransfer(state: RaftState, target: Progress): void {
   // The target must catch up within one election timeout.
   state.electionElapsed = 0;
   state.transferee = target.id;
-  endDeferral(state, target);
+  state.flow.endDeferral(target);
   if (target.match === state.log.lastIndex) sendTimeoutNow(state, target);
   else sendAppend(state, target, true);
 }

@@ -32,7 +32,7 @@ export class ConfChangeFile {
       }
       throw error;
     }
-    const progress = this.#tracker.members.map(progressStatusOf).map(formatProgress);
+    const progress = this.#tracker.members.map(member => progressStatusOf(member)).map(formatProgress);
     return `${formatConfiguration(this.#tracker.configuration)}\n${progress.join('')}`;
   }
 

@@ -29,7 +29,7 @@ import {
   type StorageApply,
 } from '../../../src/store/raft/index.ts';
 import { MemoryLog } from './memory-log.ts';
-import { confState } from './single-node.ts';
+import { confState, flowFor } from './single-node.ts';
 
 export interface ClusterOptions extends Partial<Omit<RaftConfig, 'id' | 'applied'>> {
   readonly size: number;
@@ -65,7 +65,12 @@ export class ClusterNode {
 
   #newCore(): Raft {
     const core = new Raft(
-      { ...this.#settings, id: this.id, applied: this.storage.firstIndex() - 1 },
+      {
+        flow: flowFor(this.#settings),
+        ...this.#settings,
+        id: this.id,
+        applied: this.storage.firstIndex() - 1,
+      },
       this.storage,
     );
     this.judged.recovered(this.storage);

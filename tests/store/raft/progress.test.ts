@@ -113,24 +113,6 @@ rules('a reset forgets all but the learner mark', () => {
   assert.equal([progress.isLearner, progress.recentActive, progress.sentCommit], [true, false, 0]);
 });
 
-rules('a repair goes back to match, untells the commit, and makes the next 256 messages repeat', () => {
-  const progress = replicating();
-  progress.sentCommit = 7;
-  assert.equal([progress.repair(5), progress.repeats, progress.next], [false, 0, 10]);
-  assert.is(progress.repair(7), true);
-  assert.equal(marks(progress), ['replicate', 5, 6, false]);
-  assert.equal([progress.sentCommit, progress.repeats, progress.inflights.count], [5, 256, 0]);
-});
-
-rules('after a repair, only the rejection of a later message is news, until the state changes', () => {
-  const progress = replicating();
-  progress.repair(7);
-  progress.sent(6, 60);
-  assert.equal([progress.repair(9), progress.repair(10), progress.repair(11)], [false, true, false]);
-  progress.becomeReplicate();
-  assert.is(progress.repair(6), true);
-});
-
 rules('a window holds each message until its last entry is acknowledged', () => {
   const { inflights } = replicating();
   const counts = [6, 7, 8, 9].map(index => {
@@ -142,9 +124,9 @@ rules('a window holds each message until its last entry is acknowledged', () => 
 
 rules('a new member is probed, and has none of the marks', () => {
   const progress = new Progress(raftId(2), 4, LIMITS);
-  const { recentActive, isSpared, isLearner, isDeferred } = progress;
+  const { recentActive, isLearner } = progress;
   assert.equal(marks(progress), ['probe', 0, 4, false]);
-  assert.equal([recentActive, isSpared, isLearner, isDeferred], [false, false, false, false]);
+  assert.equal([recentActive, isLearner], [false, false]);
 });
 
 rules.run();

@@ -2,7 +2,7 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SendWindow } from '../../../src/store/raft/tracker/send-window.ts';
+import { SendWindow } from '../../../src/store/raft/flow/send-window.ts';
 
 const TICK_MS = 10;
 const ELECTION_MS = 300;

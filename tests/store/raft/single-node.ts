@@ -74,6 +74,14 @@ function storageOf(options: NodeOptions): MemoryLog {
   return storage;
 }
 
+/** A test that gives a setting of the paced flow means that flow. */
+export const flowFor = ({
+  repeatBytes,
+  thriftyBytes,
+  optionalReplies,
+}: Partial<RaftConfig>): 'plain' | 'paced' =>
+  repeatBytes || thriftyBytes || optionalReplies ? 'paced' : 'plain';
+
 export class SingleNode {
   readonly core: Raft;
   readonly storage: MemoryLog;
@@ -91,6 +99,7 @@ export class SingleNode {
         drawElectionTimeout: () => DRAWN_TICKS,
         preVote: false,
         checkQuorum: false,
+        flow: flowFor(config),
         ...config,
         id: raftId(id),
       },

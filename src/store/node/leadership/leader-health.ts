@@ -76,7 +76,9 @@ export class LeaderHealth {
     const { voters } = configuration;
     const stored = progress.find(({ id }) => id === raft.id)?.match ?? 0;
     const able = progress
-      .filter(one => (one.recentActive || one.isSpared) && voters.includes(one.id) && one.match > stored)
+      .filter(
+        one => (one.recentActive || one.isReplyOptional) && voters.includes(one.id) && one.match > stored,
+      )
       .sort((a, b) => b.match - a.match);
     const [target] = successors.leastTried(able.map(({ id }) => id));
     // Votes must be written to disk too. Without a majority that can do so, the cluster would have no leader.

@@ -295,7 +295,8 @@ function createRaft(
     asyncStorageWrites: true,
     deferCommitNotice: true,
     lazyCommitNotice,
-    spareAnswers: checkQuorum,
+    flow: 'paced' as const,
+    optionalReplies: checkQuorum,
     repeatBytes: limits.repeatBytes,
     // If clients read from followers, all followers must stay close to the leader, so thrifty replication is off.
     thriftyBytes: lazyCommitNotice && checkQuorum ? limits.thriftyBytes : 0,

@@ -153,7 +153,7 @@ function describeFollower(progress: ProgressStatus, parts: NodeParts): FollowerP
     match: progress.match,
     next: progress.next,
     inflight: progress.inflightMessages,
-    active: progress.recentActive || progress.isSpared,
+    active: progress.recentActive || progress.isReplyOptional,
     learner: progress.isLearner,
     ...(transfer === undefined
       ? {}

@@ -11,7 +11,7 @@
  */
 
 import type { Reply } from '../../kv/replies/reply.ts';
-import { ResendBudget } from '../../raft/tracker/resend-budget.ts';
+import { ResendBudget } from '../../raft/flow/resend-budget.ts';
 import { NONE, type RaftId } from '../../raft/types/ids.ts';
 import type { Exchange } from '../requests/exchange.ts';
 import { type BatchId, type Outcome, type RefusalCode, refused, unknown } from '../requests/outcome.ts';

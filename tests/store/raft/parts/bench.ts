@@ -4,7 +4,10 @@
  * @module
  */
 import * as assert from 'uvu/assert';
+import { chooseFlow } from '../../../../src/store/raft/choose-flow.ts';
 import { resolveConfig } from '../../../../src/store/raft/config.ts';
+import type { Link } from '../../../../src/store/raft/flow/link.ts';
+import { PacedFlow } from '../../../../src/store/raft/flow/paced-flow.ts';
 import { type PeerMessage, raftId } from '../../../../src/store/raft/index.ts';
 import { RaftLog } from '../../../../src/store/raft/log/log.ts';
 import { restoreConfiguration } from '../../../../src/store/raft/membership.ts';
@@ -35,11 +38,12 @@ export class Bench {
       electionTicks: ELECTION_TICKS,
       heartbeatTicks: 2,
       drawElectionTimeout: () => DRAWN_TICKS,
+      flow: 'paced',
       ...settings,
       id: raftId(1),
     });
     const limits = { maxApplyingBytes: Number.POSITIVE_INFINITY, applyUnstable: true };
-    const state = new RaftState(config, new RaftLog(this.storage, limits));
+    const state = new RaftState(config, new RaftLog(this.storage, limits), chooseFlow);
     restoreConfiguration(state, this.storage.initialState().confState);
     state.log.commitTo(commit ?? state.log.lastIndex);
     state.log.appliedTo(state.log.committed, 0);
@@ -60,14 +64,22 @@ export class Bench {
     return progress;
   }
 
-  /** Changes the progress of a member. */
-  set(id: number, fields: Partial<Progress>): void {
-    Object.assign(this.member(id), fields);
+  link(id: number): Link {
+    const { flow } = this.state;
+    assert.ok(flow instanceof PacedFlow);
+    return flow.links.of(this.member(id));
   }
 
-  /** Returns the members for which a flag of their progress is set. */
-  those(flag: 'isDeferred' | 'isSpared' | 'recentActive'): readonly number[] {
-    return this.state.tracker.members.filter(member => member[flag]).map(({ id }) => id);
+  /** Changes the progress of a member, and what the flow knows about its link. */
+  set(id: number, fields: Partial<Progress & Link>): void {
+    for (const [name, value] of Object.entries(fields))
+      Object.assign(name in this.member(id) ? this.member(id) : this.link(id), { [name]: value });
+  }
+
+  /** Returns the members for which a flag is set. */
+  those(flag: 'isDeferred' | 'isReplyOptional' | 'recentActive'): readonly number[] {
+    const ids = this.state.tracker.members.map(({ id }) => id);
+    return ids.filter(id => (flag === 'recentActive' ? this.member(id) : this.link(id))[flag as never]);
   }
 
   /** Appends entries to the log, and sends nothing. */
@@ -93,7 +105,7 @@ export function leading(options: NodeOptions = {}): Bench {
     progress.becomeReplicate();
     // The leader never sends the commit index to itself.
     progress.sentCommit = progress.id === state.id ? 0 : state.log.committed;
-    progress.heard();
+    progress.recentActive = true;
   }
   return bench;
 }

@@ -11,13 +11,13 @@ const accepted = (term: number, index: number) => [appendReply(1, term, index, r
 
 test('repeated committed entries hide neither the new entries nor the commit index of their message', () => {
   const entries = [entry(2, 2), entry(3, 2), entry(4, 3), entry(5, 3)];
-  for (const [repeatBytes, count, index] of [
-    [100, 4, 5],
-    [100, 2, 3],
-    [100, 1, 3],
-    [0, 4, 3],
+  for (const [flow, count, index] of [
+    ['paced', 4, 5],
+    ['paced', 2, 3],
+    ['paced', 1, 3],
+    ['plain', 4, 3],
   ] as const) {
-    const { state, decisions } = new Bench({ log: [1, 2, 2], term: 3, repeatBytes });
+    const { state, decisions } = new Bench({ log: [1, 2, 2], term: 3, flow });
     stepMessage(state, append(2, 3, [1, 1], entries.slice(0, count), 9));
     assert.equal(state.takeAfterAppend(), accepted(3, index));
     assert.equal([state.log.lastIndex, state.log.committed, decisions], [index, index, []]);

@@ -17,7 +17,7 @@ test('a leader spares as many voters as a majority can do without, and only vote
     [{}, [], [], [2, 3]],
     [{ electionTicks: 8 }, [], [], [2, 3]],
     [{ electionTicks: 7 }, [], [], []],
-    [{ spareAnswers: false }, [], [], []],
+    [{ optionalReplies: false }, [], [], []],
     [{ outgoing: [1, 2, 3] }, [], [], []],
     [{}, [2], [], [3]],
     [{}, [2, 3], [], []],
@@ -26,11 +26,11 @@ test('a leader spares as many voters as a majority can do without, and only vote
     [{ voters: [2, 3, 4], learners: [1] }, [], [], [2]],
   ];
   for (const [options, silent, spared, expected] of cases) {
-    const bench = leading({ voters: FIVE, spareAnswers: true, ...options });
-    for (const id of silent) bench.set(id, { recentActive: false, isSpared: spared.includes(id) });
+    const bench = leading({ voters: FIVE, optionalReplies: true, ...options });
+    for (const id of silent) bench.set(id, { recentActive: false, isReplyOptional: spared.includes(id) });
     stepLeader(bench.state, local('CheckQuorum'));
     assert.equal(
-      [bench.those('isSpared'), bench.those('recentActive')],
+      [bench.those('isReplyOptional'), bench.those('recentActive')],
       [expected, [1]],
       JSON.stringify(options),
     );
@@ -38,7 +38,7 @@ test('a leader spares as many voters as a majority can do without, and only vote
 });
 
 test('a leader without a majority reports that, and sends no further heartbeat', () => {
-  const bench = leading({ spareAnswers: true });
+  const bench = leading({ optionalReplies: true });
   for (const id of [2, 3]) bench.set(id, { recentActive: false });
   Object.assign(bench.state, { electionElapsed: 9, heartbeatElapsed: 1 });
   tickLeader(bench.state);
@@ -62,11 +62,11 @@ test('only half way to the next check does a missing reply of another member end
     [5, 3, [2]],
   ] as const) {
     const bench = leading({ electionTicks: 11 });
-    bench.set(2, { recentActive: false, isSpared: true });
+    bench.set(2, { recentActive: false, isReplyOptional: true });
     bench.set(silent, { recentActive: false });
     bench.state.electionElapsed = electionElapsed;
     tickLeader(bench.state);
-    assert.equal(bench.those('isSpared'), spared);
+    assert.equal(bench.those('isReplyOptional'), spared);
   }
 });
 
@@ -88,7 +88,7 @@ test('each reply shows that its sender is alive', () => {
     const bench = leading();
     bench.set(2, { recentActive: false, unanswered: 3 });
     stepLeader(bench.state, reply);
-    assert.equal([bench.member(2).recentActive, bench.member(2).unanswered, bench.sent()], [true, 0, []]);
+    assert.equal([bench.member(2).recentActive, bench.link(2).unanswered, bench.sent()], [true, 0, []]);
   }
 });
 

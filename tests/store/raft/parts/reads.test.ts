@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { NONE, raftId } from '../../../../src/store/raft/index.ts';
-import { askMore, confirmReads, readIndex, releaseDeferredReads } from '../../../../src/store/raft/reads.ts';
+import { confirmReads, readIndex, releaseDeferredReads } from '../../../../src/store/raft/reads.ts';
 import { heartbeatReply, type NodeOptions } from '../single-node.ts';
 import { type Bench, leading } from './bench.ts';
 
@@ -73,13 +73,12 @@ test('reads that waited for the first commit are reported, and share one round o
 });
 
 test('a node that repeats its newest request makes the leader ask everyone, and gets one answer', () => {
-  for (const [repeatBytes, context, from, isRepeat] of [
-    [100, 'b', 2, true],
-    [100, 'a', 2, false],
-    [100, 'b', 3, false],
-    [0, 'b', 2, false],
+  for (const [context, from, isRepeat] of [
+    ['b', 2, true],
+    ['a', 2, false],
+    ['b', 3, false],
   ] as const) {
-    const bench = thrifty({ repeatBytes });
+    const bench = thrifty();
     read(bench, 'a', 2);
     read(bench, 'b', 2);
     read(bench, 'c');
@@ -96,7 +95,7 @@ test('a leader asks everyone once, when its oldest read has waited for more than
   read(bench, 'b');
   const asked = [103, 104, 200].map(now => {
     bench.state.now = now;
-    askMore(bench.state);
+    bench.state.flow.batchTick();
     return bench.sent();
   });
   assert.equal(asked, [[], BOTH, []]);
@@ -104,28 +103,31 @@ test('a leader asks everyone once, when its oldest read has waited for more than
 
 test('the wait for a bare majority starts again with each confirmed read, and ends with the last', () => {
   const bench = thrifty();
+  const { state } = bench;
   for (const context of ['a', 'b']) read(bench, context);
-  bench.state.now = 101;
-  const since = [0, 1, 2].map(echo => {
-    confirmReads(bench.state, heartbeatReply(2, 1, echo));
-    return bench.state.reads.thriftySince;
-  });
-  assert.equal(since, [100, 101, null]);
+  state.now = 101;
+  confirmReads(state, heartbeatReply(2, 1, 1));
+  state.now = 102;
+  state.flow.batchTick();
+  assert.equal([bench.sent(), state.flow.awaitsBatchTick], [[], true]);
+  confirmReads(state, heartbeatReply(2, 1, 2));
+  assert.not(state.flow.awaitsBatchTick);
 });
 
 test('a leader that has asked everyone does not wait for a bare majority', () => {
   const bench = leading();
   for (const context of ['a', 'b']) read(bench, context);
   confirmReads(bench.state, heartbeatReply(2, 1, 1));
-  assert.is(bench.state.reads.thriftySince, null);
+  assert.not(bench.state.flow.awaitsBatchTick);
 });
 
 test('a leader asks nobody more if no read waits', () => {
   const bench = thrifty();
-  const { reads } = bench.state;
-  reads.thriftySince = 0;
-  askMore(bench.state);
-  assert.equal([bench.sent(), reads.asksEveryone, reads.thriftySince], [[], false, null]);
+  const { state } = bench;
+  state.flow.beginRead(1);
+  state.now = 200;
+  state.flow.batchTick();
+  assert.equal([bench.sent(), state.flow.awaitsBatchTick, read(bench, 'a')], [[], false, ['2: Heartbeat']]);
 });
 
 test.run();

@@ -7,8 +7,6 @@ import {
   broadcastHeartbeat,
   broadcastMissing,
   replicate,
-  resend,
-  resendOnRequest,
   sendAppend,
 } from '../../../../src/store/raft/replication.ts';
 import { entry, type NodeOptions } from '../single-node.ts';
@@ -36,7 +34,8 @@ test('a repeating message counts only its new entries as in flight, and uses up 
   bench.state.log.commitTo(2);
   bench.set(2, { repeats: 2 });
   assert.equal(sendTo2(bench), [true, '2: after 1 [2,3,4]']);
-  const { next, inflights, sentCommit, repeats } = bench.member(2);
+  const { next, inflights, sentCommit } = bench.member(2);
+  const { repeats } = bench.link(2);
   assert.equal([next, inflights.count, inflights.bytes, sentCommit, repeats], [5, 2, 7, 2, 1]);
 });
 
@@ -51,7 +50,7 @@ test('entries are repeated only if all of them fit, and a full window takes no n
     const bench = inFlight(options);
     bench.append('c');
     bench.set(2, { repeats: 1, flowPaused: false });
-    assert.equal([...sendTo2(bench), bench.member(2).repeats], [true, sent, repeats]);
+    assert.equal([...sendTo2(bench), bench.link(2).repeats], [true, sent, repeats]);
   }
 });
 
@@ -60,7 +59,7 @@ test('a message uses up no repeat if nothing is in flight, and none leaves only 
   idle.append('a');
   const waiting = inFlight();
   for (const bench of [idle, waiting]) bench.set(2, { repeats: 1 });
-  assert.equal([...sendTo2(idle), idle.member(2).repeats], [true, '2: after 1 [2]', 1]);
+  assert.equal([...sendTo2(idle), idle.link(2).repeats], [true, '2: after 1 [2]', 1]);
   assert.equal([sendTo2(waiting, false), sendTo2(waiting)], [[false], [true, '2: after 1 [2,3]']]);
 });
 
@@ -71,7 +70,7 @@ test('compacted entries are neither repeated nor resent', () => {
   bench.append('c');
   bench.set(2, { repeats: 1 });
   assert.equal(sendTo2(bench), [true, '2: after 3 [4]']);
-  resendOnRequest(bench.state, raftId(2));
+  bench.state.flow.resendTo(bench.member(2));
   assert.equal(bench.sent(), []);
 });
 
@@ -120,9 +119,9 @@ test('a resend counts as unanswered, and a member gets 32 at most', () => {
   const bench = inFlight();
   bench.set(2, { unanswered: 31 });
   bench.set(3, { unanswered: 32 });
-  resend(bench.state);
+  bench.state.flow.resend();
   assert.equal(
-    [bench.sent(), [1, 2, 3].map(id => bench.member(id).unanswered)],
+    [bench.sent(), [1, 2, 3].map(id => bench.link(id).unanswered)],
     [['2: after 1 [2,3]'], [0, 32, 32]],
   );
 });
@@ -131,11 +130,11 @@ test('a resend skips members that have the next entry or receive a snapshot, and
   const bench = inFlight();
   bench.set(2, { match: 2 });
   bench.set(3, { state: 'snapshot' });
-  resend(bench.state);
+  bench.state.flow.resend();
   assert.equal(bench.sent(), []);
   const committed = inFlight();
   committed.state.log.commitTo(3);
-  resend(committed.state);
+  committed.state.flow.resend();
   assert.equal(committed.sent(), []);
 });
 
@@ -147,23 +146,42 @@ test('a resend ends the deferral only if a member of the chosen majority has lef
     const bench = inFlight();
     bench.set(3, { isDeferred: true });
     bench.set(silent, { unanswered: 1 });
-    resend(bench.state);
+    bench.state.flow.resend();
     assert.equal(bench.those('isDeferred'), deferred);
   }
 });
 
-test('only another member can request a resend, and its request counts as a reply', () => {
-  for (const [id, repeatBytes, sent] of [
-    [2, 100, ['2: after 1 [2,3]']],
-    [2, 0, []],
-    [1, 100, []],
-    [9, 100, []],
-  ] as const) {
-    const bench = inFlight({ repeatBytes });
-    bench.set(2, { unanswered: 5 });
-    resendOnRequest(bench.state, raftId(id));
-    assert.equal([bench.sent(), bench.member(2).unanswered], [sent, sent.length > 0 ? 0 : 5]);
-  }
+test('a request for a resend counts as a reply', () => {
+  const bench = inFlight();
+  bench.set(2, { unanswered: 5 });
+  bench.state.flow.resendTo(bench.member(2));
+  assert.equal([bench.sent(), bench.link(2).unanswered], [['2: after 1 [2,3]'], 0]);
+});
+
+test('a rejection goes back to match, untells the commit, and makes the next 256 messages repeat', () => {
+  const bench = inFlight();
+  const [{ flow }, member] = [bench.state, bench.member(2)];
+  member.sentCommit = 3;
+  assert.equal([flow.stepBack(member, 1), bench.link(2).repeats, member.next], [false, 0, 4]);
+  assert.ok(flow.stepBack(member, 3));
+  const { state, next, sentCommit, inflights } = member;
+  assert.equal(
+    [state, next, sentCommit, inflights.count, bench.link(2).repeats],
+    ['replicate', 2, 1, 0, 256],
+  );
+});
+
+test('after a resend, only the rejection of a later message is news, until a heartbeat is answered', () => {
+  const bench = inFlight();
+  const [{ flow }, member] = [bench.state, bench.member(2)];
+  flow.stepBack(member, 3);
+  member.sent(3, 9);
+  assert.equal(
+    [3, 4, 4].map(rejected => flow.stepBack(member, rejected)),
+    [false, true, false],
+  );
+  flow.heartbeatAnswered(member, 0, false);
+  assert.ok(flow.stepBack(member, 2));
 });
 
 test('a resend also brings the entries that were never sent, in a message of their own', () => {
@@ -172,7 +190,7 @@ test('a resend also brings the entries that were never sent, in a message of the
     [leading({ repeatBytes: 100 }), ['2: after 1 [2]']],
   ] as const) {
     bench.append('c');
-    resendOnRequest(bench.state, raftId(2));
+    bench.state.flow.resendTo(bench.member(2));
     assert.equal(bench.sent(), sent);
   }
 });
@@ -184,7 +202,7 @@ test('a resend to a probed member is one probe, also if that has no entries', ()
   ] as const) {
     const bench = inFlight();
     bench.set(2, { state: 'probe', next, flowPaused: true });
-    resendOnRequest(bench.state, raftId(2));
+    bench.state.flow.resendTo(bench.member(2));
     assert.equal(bench.sent(), [sent]);
   }
 });
@@ -218,7 +236,7 @@ test('a heartbeat is quiet only for a replicating member that has replied or is 
   for (const [fields, kind] of [
     [{}, 'quiet'],
     [{ isDeferred: true }, 'quiet'],
-    [{ recentActive: false, isSpared: true }, 'quiet'],
+    [{ recentActive: false, isReplyOptional: true }, 'quiet'],
     [{ recentActive: false }, 'Heartbeat'],
     [{ state: 'probe' }, 'Heartbeat'],
     [{ match: 0 }, 'Heartbeat'],

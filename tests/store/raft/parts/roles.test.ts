@@ -26,20 +26,20 @@ test('a former leader keeps nothing of its leadership, and keeps its vote only w
       uncommittedBytes: 9,
       owesCommitNotice: true,
     });
-    Object.assign(reads, { thriftySince: 5, asksEveryone: true });
     reads.add({ from: state.id, context: 'r' }, 1, state.id);
     awaitingCommit.set(raftId(2), [1]);
     tracker.recordVote(raftId(2), true);
-    bench.set(2, { isSpared: true, isDeferred: true });
+    bench.set(2, { isReplyOptional: true, isDeferred: true });
+    state.flow.beginRead(1);
     becomeFollower(state, term, raftId(3));
     assert.equal([state.role, state.term, state.vote, state.leader], ['follower', term, vote, 3]);
     assert.equal([state.electionElapsed, state.heartbeatElapsed, state.electionTimeout], [0, 0, 15]);
     assert.equal([state.transferee, state.pendingConfIndex, state.uncommittedBytes], [0, 0, 0]);
     assert.equal([state.leaseGivenUp, state.owesCommitNotice, awaitingCommit.size], [false, false, 0]);
-    assert.equal([reads.thriftySince, reads.asksEveryone], [null, false]);
+    assert.not(state.flow.awaitsBatchTick);
     assert.is(reads.heartbeatPosition, 0);
     assert.equal([reads.ackedIndex(state.id), tracker.grantedVotes], [undefined, []]);
-    assert.equal([bench.those('isSpared'), bench.those('isDeferred')], [[], []]);
+    assert.equal([bench.those('isReplyOptional'), bench.those('isDeferred')], [[], []]);
     assert.equal(
       tracker.members.map(({ match, next }) => [match, next]),
       [

@@ -1,81 +1,83 @@
 /** @module Tests which members a leader defers, and when their entries leave. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Race } from '../../../../src/store/raft/state.ts';
-import {
-  countInRace,
-  endThrift,
-  hasDeferredEntries,
-  renewThrift,
-  sendDeferred,
-  startRaceIfDue,
-} from '../../../../src/store/raft/thrift.ts';
+import type { Link } from '../../../../src/store/raft/flow/link.ts';
+import type { SampleKind } from '../../../../src/store/raft/flow/thrift.ts';
 import type { Progress } from '../../../../src/store/raft/tracker/progress.ts';
 import type { NodeOptions } from '../single-node.ts';
 import { type Bench, leading } from './bench.ts';
 
 function afterCheck(options: NodeOptions = {}): Bench {
   const bench = leading({ voters: [1, 2, 3, 4, 5], thriftyBytes: 10, ...options });
-  renewThrift(bench.state);
+  bench.state.flow.checkedQuorum();
   return bench;
 }
 
+/** The leader's log has one entry, and its reads have the same position. */
+function reply(bench: Bench, id: number, kind: SampleKind, position = 1): void {
+  if (kind === 'entry') bench.state.flow.sendMore(bench.member(id), position);
+  else bench.state.flow.heartbeatAnswered(bench.member(id), position, false);
+}
+
 /** Returns the deferred members after the given members have replied in this order. */
-function race(bench: Bench, kind: Race['kind'], order: readonly number[], ticks = 0): readonly number[] {
-  startRaceIfDue(bench.state, kind, 7);
+function sample(bench: Bench, kind: SampleKind, order: readonly number[], ticks = 0): readonly number[] {
+  if (kind === 'entry') bench.state.flow.appended(0);
+  else bench.state.flow.beginRead(1);
   bench.state.now += ticks;
-  for (const id of order) countInRace(bench.state, bench.member(id), kind, 7);
+  for (const id of order) reply(bench, id, kind);
   return bench.those('isDeferred');
 }
 
-/** Returns the deferred members after a race in which member 2 has `fields`. */
-function deferredWith(fields: Partial<Progress>, options: NodeOptions = {}): readonly number[] {
+/** Returns the deferred members after a sample in which member 2 has `fields`. */
+function deferredWith(fields: Partial<Progress & Link>, options: NodeOptions = {}): readonly number[] {
   const bench = afterCheck(options);
   bench.set(2, fields);
-  return race(bench, 'entry', [4, 3]);
+  return sample(bench, 'entry', [4, 3]);
 }
 
 test('the members that reply after a majority are deferred, if they replicate', () => {
-  assert.equal(race(afterCheck(), 'entry', [5, 5, 3, 2, 4]), [2, 4]);
+  assert.equal(sample(afterCheck(), 'entry', [5, 5, 3, 2, 4]), [2, 4]);
   assert.equal(deferredWith({ state: 'probe' }), [5]);
 });
 
 test('a reply to another message does not count', () => {
   const bench = afterCheck();
-  race(bench, 'entry', []);
-  countInRace(bench.state, bench.member(2), 'entry', 6);
-  countInRace(bench.state, bench.member(3), 'read', 7);
-  assert.equal(race(bench, 'entry', [4, 5]), [2, 3]);
+  sample(bench, 'entry', []);
+  reply(bench, 2, 'entry', 0);
+  reply(bench, 3, 'read');
+  assert.equal(sample(bench, 'entry', [4, 5]), [2, 3]);
 });
 
 test('the first read decides until the first entry does, whose result lasts until the next check', () => {
   const bench = afterCheck();
-  assert.equal(race(bench, 'read', [2, 3]), [4, 5]);
-  assert.equal(race(bench, 'read', [4, 5]), [4, 5]);
-  assert.equal(race(bench, 'entry', [4, 5]), [2, 3]);
-  for (const kind of ['read', 'entry'] as const) assert.equal(race(bench, kind, [2, 3]), [2, 3]);
-  bench.state.reads.asksEveryone = true;
-  renewThrift(bench.state);
-  assert.equal([bench.state.reads.asksEveryone, bench.those('isDeferred')], [false, []]);
+  assert.equal(sample(bench, 'read', [2, 3]), [4, 5]);
+  assert.equal(sample(bench, 'read', [4, 5]), [4, 5]);
+  assert.equal(sample(bench, 'entry', [4, 5]), [2, 3]);
+  for (const kind of ['read', 'entry'] as const) assert.equal(sample(bench, kind, [2, 3]), [2, 3]);
+  bench.state.flow.repeatRead();
+  bench.state.flow.checkedQuorum();
+  assert.equal(bench.those('isDeferred'), []);
+  sample(bench, 'entry', [2, 3]);
+  assert.ok(bench.state.flow.beginRead(2), 'reads ask only the majority again');
 });
 
-test('a race of more than a tick defers nobody, and is repeated', () => {
+test('a sample of more than a tick defers nobody, and is repeated', () => {
   const bench = afterCheck();
-  assert.equal(race(bench, 'entry', [2, 3], 2), []);
-  assert.equal(race(bench, 'entry', [2, 3], 1), [4, 5]);
+  assert.equal(sample(bench, 'entry', [2, 3], 2), []);
+  assert.equal(sample(bench, 'entry', [2, 3], 1), [4, 5]);
 });
 
-test('the end of thrift ends the race too', () => {
+test('the end of thrift ends the sample too', () => {
   const bench = afterCheck();
-  race(bench, 'read', [2]);
-  endThrift(bench.state);
-  assert.equal([race(bench, 'read', [3]), race(bench, 'entry', [2, 3])], [[], []]);
+  sample(bench, 'read', [2]);
+  bench.state.flow.endDeferral();
+  assert.equal([sample(bench, 'read', [3]), sample(bench, 'entry', [2, 3])], [[], []]);
 });
 
 test('a learner is not deferred, and neither its replies nor its losses count', () => {
   const bench = afterCheck({ voters: [1, 3, 4], learners: [2] });
   bench.set(2, { repeats: 1 });
-  assert.equal(race(bench, 'entry', [2, 3]), [4]);
+  assert.equal(sample(bench, 'entry', [2, 3]), [4]);
 });
 
 test('nobody is deferred after a loss, in joint consensus, or by a leader that is no voter', () => {
@@ -95,19 +97,19 @@ test('entries wait for a tick only at a deferred member that lacks them and is n
     const bench = leading();
     bench.append('a');
     bench.set(3, fields);
-    assert.is(hasDeferredEntries(bench.state), isWaiting);
+    assert.is(bench.state.flow.awaitsBatchTick, isWaiting);
   }
 });
 
 test('a tick and the end of thrift send entries only to deferred members, and the deferral outlasts a tick', () => {
   for (const [send, deferred] of [
-    [sendDeferred, [3]],
-    [endThrift, []],
+    ['batchTick', [3]],
+    ['endDeferral', []],
   ] as const) {
     const bench = leading();
     bench.append('a');
     bench.set(3, { isDeferred: true });
-    send(bench.state);
+    bench.state.flow[send]();
     assert.equal([bench.sent(), bench.those('isDeferred')], [['3: after 1 [2]'], deferred]);
   }
 });

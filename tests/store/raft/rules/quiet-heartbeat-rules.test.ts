@@ -56,7 +56,7 @@ rules('a read that waits for confirmation ends the quiet', () => {
 
 /** Creates a leader of term 1, one tick before a quorum check. Since the last check, the nodes in `answering` have replied. */
 function leaderOfFive(answering: readonly number[], options: NodeOptions = {}): SingleNode {
-  const node = new SingleNode({ ...WINDOW, spareAnswers: true, voters: [1, 2, 3, 4, 5], ...options });
+  const node = new SingleNode({ ...WINDOW, optionalReplies: true, voters: [1, 2, 3, 4, 5], ...options });
   node.lead(2, 3);
   for (const from of [2, 3, 4, 5]) node.acknowledge(from);
   node.tick(ELECTION_TICKS);

@@ -12,6 +12,7 @@
  *
  * @module
  */
+import type { Acknowledged } from '../tracker/inflights.ts';
 
 /** The smallest window and the smallest message. A link of 10 kB/s carries it in 51 ms. */
 const MIN_BYTES = 512;
@@ -30,14 +31,7 @@ const DRAIN_SHARE = 0.6;
 /** A measured time may be too short, because the clock counts whole ticks. */
 const CLOCK_ERROR_TICKS = 0.5;
 
-/** What one reply acknowledges. */
-export interface Delivery {
-  readonly bytes: number;
-  readonly messages: number;
-  /** When the last of the messages left. */
-  readonly sentAt: number;
-  /** The bytes in flight at that time, with that message. */
-  readonly inflightBytes: number;
+export interface Delivery extends Acknowledged {
   /** Whether the reply has waited for a sync, and perhaps for the sync before that one. */
   readonly awaitsDisk: boolean;
 }
