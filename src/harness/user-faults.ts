@@ -186,13 +186,13 @@ export class UserFaults {
   }
 
   async #takeDeviceCommand(change: FaultChange & { readonly of: 'device' }, isDone: boolean): Promise<void> {
-    const node = String(change.node);
-    if (change.isFatal) this.#failingNodes.add(node);
+    const nodes = change.nodes.map(String);
+    if (change.isFatal) for (const node of nodes) this.#failingNodes.add(node);
     await this.#takeUntil(
-      ({ name, target }) => name === change.fault && target === node,
-      () => !isDone || this.#seen?.has(`${change.fault} ${node}`) === change.isSet,
+      ({ name, target }) => name === change.fault && nodes.includes(target),
+      () => !isDone || nodes.every(node => this.#seen?.has(`${change.fault} ${node}`) === change.isSet),
     );
-    if (change.fault === 'disk' && !change.isFatal) this.#failingNodes.delete(node);
+    if (change.fault === 'disk' && !change.isFatal) for (const node of nodes) this.#failingNodes.delete(node);
   }
 
   async #takeUntil(isOwn: IsOwn, isShown: () => boolean): Promise<void> {

@@ -27,11 +27,12 @@ export function faultChangeOf(line: string): FaultChange {
       return { of: 'nodes', fault: 'pause', isSet: action.kind === 'pause', nodes: numbersIn(action.nodes) };
     case 'disk':
     case 'clock': {
-      if (action.node.kind !== 'node') return { of: 'nothing' };
+      const nodes = numbersIn(action.nodes);
+      if (nodes === null) return { of: 'nothing' };
       const isSet =
         action.kind === 'disk' ? action.fault.kind !== 'ok' : action.offsetMs !== 0 || action.rate !== 1;
       const isFatal = action.kind === 'disk' && action.fault.kind === 'eio';
-      return { of: 'device', fault: action.kind, node: action.node.node, isSet, isFatal };
+      return { of: 'device', fault: action.kind, nodes, isSet, isFatal };
     }
     default: {
       const { change } = rowOf(action);

@@ -30,7 +30,7 @@ export type FaultChange =
   | {
       readonly of: 'device';
       readonly fault: 'disk' | 'clock';
-      readonly node: number;
+      readonly nodes: readonly number[];
       readonly isSet: boolean;
       /** Whether the fault makes the node stop. */
       readonly isFatal: boolean;

@@ -39,14 +39,17 @@ const pick: fc.Arbitrary<NodePick> = fc.oneof(
 );
 const picks = fc.uniqueArray(pick, { minLength: 1, maxLength: 4, selector: p => JSON.stringify(p) });
 const end = fc.option(pick);
+const nodeWord = fc.oneof(
+  picks.map(list => ({ kind: 'picks' as const, picks: list })),
+  fc.constantFrom('all', 'followers').map(kind => ({ kind })),
+);
 const ends = fc
-  .record({ from: end, to: end })
-  .filter(({ from, to }) => !(from?.kind === 'node' && to?.kind === 'node' && from.node === to.node));
+  .record({ from: nodeWord, to: nodeWord })
+  .filter(({ from, to }) => from.kind !== 'picks' || JSON.stringify(from) !== JSON.stringify(to));
 const probability = fc.double({ min: 0, max: 1, noNaN: true }).map(Math.abs);
 const ms = fc.integer({ min: 1, max: 86_400_000 }).map(value => value / 1000);
 const nodeSet = fc.oneof(
-  picks.map(list => ({ kind: 'picks' as const, picks: list })),
-  fc.constantFrom('all', 'followers').map(kind => ({ kind })),
+  nodeWord,
   fc.integer({ min: 1, max: NODES }).map(count => ({ kind: 'random-count' as const, count })),
 );
 const operand = fc.oneof(fc.nat(), fc.constant({ name: 'a' }));
@@ -193,18 +196,18 @@ const simple: fc.Arbitrary<unknown> = fc.oneof(
   fc.record({ kind: fc.constant('bridge'), node: end }),
   fc.record({ kind: fc.constant('heal'), nodes: fc.option(nodeSet) }),
   fc.record({
-    kind: fc.constantFrom('kill', 'revive', 'restart', 'timeout', 'pause', 'resume'),
+    kind: fc.constantFrom('kill', 'revive', 'restart', 'timeout', 'pause', 'resume', 'snapshot'),
     nodes: nodeSet,
   }),
   fc.record({
     kind: fc.constant('clock'),
-    node: pick,
+    nodes: nodeWord,
     offsetMs: fc.integer({ min: -86_400_000, max: 86_400_000 }),
     rate: fc.double({ min: 0, max: 100, noNaN: true }).map(Math.abs),
   }),
   fc.record({
     kind: fc.constant('disk'),
-    node: pick,
+    nodes: nodeSet,
     fault: fc.oneof(
       fc.constantFrom('ok', 'full', 'eio').map(kind => ({ kind })),
       ms.map(delayMs => ({ kind: 'slow', delayMs })),
@@ -215,7 +218,7 @@ const simple: fc.Arbitrary<unknown> = fc.oneof(
     node: pick,
     host: fc.option(fc.constantFrom('10.0.0.3', 'two words')),
   }),
-  fc.record({ kind: fc.constantFrom('remove', 'transfer', 'snapshot'), node: pick }),
+  fc.record({ kind: fc.constantFrom('remove', 'transfer'), node: pick }),
   fc.record({
     kind: fc.constant('debug'),
     variable: fc.constantFrom('all', 'log', '#', 'a b'),

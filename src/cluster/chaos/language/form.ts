@@ -175,7 +175,7 @@ const wordsOf = (parameter: string, context: FormContext): readonly string[] => 
       return [...numbers, ...NODE_WORDS, 'all', 'followers', ...names];
     case 'FROM':
     case 'TO':
-      return [...numbers, '*', ...NODE_WORDS, ...names];
+      return [...numbers, '*', ...NODE_WORDS, ...names, 'followers'];
     case 'GROUPS':
       return [...numbers, 'leader', ...names, '|'];
     case 'KEY':

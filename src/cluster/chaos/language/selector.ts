@@ -42,10 +42,6 @@ export function variableIn(word: string): string | null {
   return bare ?? inBraces ?? null;
 }
 
-/** Reads one end of a link: a node, or `*` for every node. */
-export const readLinkEnd = (reader: ArgumentReader): NodePick | null =>
-  reader.keyword('*') ? null : readPick(reader);
-
 /** Reads a comma-separated list of nodes in one word, such as `0,leader,$old`. */
 export const readPickList = (reader: ArgumentReader): readonly NodePick[] => {
   const token = reader.next(reader.nodeExpectation());
@@ -65,15 +61,20 @@ export const readPickList = (reader: ArgumentReader): readonly NodePick[] => {
   return picks;
 };
 
-/** Reads `all`, `followers`, `random N`, or a list of nodes. */
-export const readNodeSet = (reader: ArgumentReader): NodeSet => {
+/** Reads `all`, `followers` or a list of nodes. Use this where a number may follow, as in `delay random 2 50ms`. */
+export const readNodeWord = (reader: ArgumentReader): NodeSet => {
   if (reader.keyword('all') || reader.keyword('*')) return { kind: 'all' };
   if (reader.keyword('followers')) return { kind: 'followers' };
+  return { kind: 'picks', picks: readPickList(reader) };
+};
+
+/** Like `readNodeWord`, and also reads `random N`. */
+export const readNodeSet = (reader: ArgumentReader): NodeSet => {
   if (reader.peekIs('random') && /^\d+$/.test(reader.peekText(1) ?? '')) {
     reader.keyword('random');
     return { kind: 'random-count', count: reader.integer(1, reader.nodeLimit(), 'a number of nodes') };
   }
-  return { kind: 'picks', picks: readPickList(reader) };
+  return readNodeWord(reader);
 };
 
 export const printPick = (pick: NodePick): string => {
@@ -90,8 +91,6 @@ export const printPick = (pick: NodePick): string => {
         : `${pick.kind} except ${pick.except.map(printPick).join(',')}`;
   }
 };
-
-export const printLinkEnd = (end: NodePick | null): string => (end === null ? '*' : printPick(end));
 
 export const printNodeSet = (set: NodeSet): string => {
   switch (set.kind) {

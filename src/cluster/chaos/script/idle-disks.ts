@@ -38,16 +38,16 @@ export class IdleDisks {
   add({ line, command, action, result }: ScriptStep, status: ClusterStatus): void {
     this.look(status);
     if (action.kind !== 'disk' || result.kind !== 'done') return;
-    const node = (result.data as FaultTargets | undefined)?.groups[0]?.[0];
-    if (node === undefined) return;
-    this.#watched.delete(node);
-    if (action.fault.kind === 'ok') return;
-    this.#commands.set(line, command);
-    const hasHit = status.nodes.some(
-      one => one.node === node && (one.state === 'faulty' || one.health?.state === 'disk-full'),
-    );
-    if (hasHit) this.#linesWithHit.add(line);
-    else this.#watched.set(node, { line, signs: signsOfWrites(status, node) });
+    for (const node of (result.data as FaultTargets | undefined)?.groups[0] ?? []) {
+      this.#watched.delete(node);
+      if (action.fault.kind === 'ok') continue;
+      this.#commands.set(line, command);
+      const hasHit = status.nodes.some(
+        one => one.node === node && (one.state === 'faulty' || one.health?.state === 'disk-full'),
+      );
+      if (hasHit) this.#linesWithHit.add(line);
+      else this.#watched.set(node, { line, signs: signsOfWrites(status, node) });
+    }
   }
 
   look(status: ClusterStatus): void {

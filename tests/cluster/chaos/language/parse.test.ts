@@ -14,6 +14,8 @@ import { CommandSyntaxError } from '../../../../src/cluster/chaos/language/synta
 const test = suite('command grammar');
 const FIVE: ParseContext = { nodes: 5, names: new Set(['old', 't']) };
 
+const list = (...picks: readonly object[]) => ({ kind: 'picks', picks });
+
 const errorOf = (line: string): CommandSyntaxError => {
   try {
     parse(line, FIVE);
@@ -39,21 +41,29 @@ const ACTIONS: readonly (readonly [line: string, action: unknown])[] = [
   ['cas k 1 2', { kind: 'cas', key: 'k', old: '1', new: '2' }],
   ['via 2 incr n', { kind: 'via', node: node(2), action: { kind: 'incr', key: 'n' } }],
   ['try del k', { kind: 'try', action: { kind: 'del', key: 'k' } }],
-  ['edit 3 4 0.6', { kind: 'edit', from: node(3), to: node(4), drop: 0.6 }],
-  ['edit 3 4 7%', { kind: 'edit', from: node(3), to: node(4), drop: 0.07 }],
-  ['edit 3 4 0,6', { kind: 'edit', from: node(3), to: node(4), drop: 0.6 }],
-  ['clock 2 \u22121,5s', { kind: 'clock', node: node(2), offsetMs: -1500, rate: 1 }],
-  ['edit * leader 1', { kind: 'edit', from: null, to: { kind: 'leader' }, drop: 1 }],
-  ['delay 0 1 50', { kind: 'delay', from: node(0), to: node(1), delayMs: 50, jitterMs: 0 }],
-  ['delay * * 1s 5ms', { kind: 'delay', from: null, to: null, delayMs: 1000, jitterMs: 5 }],
-  ['clog 0 1', { kind: 'clog', from: node(0), to: node(1), on: true }],
-  ['clog 0 1 off', { kind: 'clog', from: node(0), to: node(1), on: false }],
+  ['edit 3 4 0.6', { kind: 'edit', from: list(node(3)), to: list(node(4)), drop: 0.6 }],
+  ['edit 3 4 7%', { kind: 'edit', from: list(node(3)), to: list(node(4)), drop: 0.07 }],
+  ['edit 3 4 0,6', { kind: 'edit', from: list(node(3)), to: list(node(4)), drop: 0.6 }],
+  ['clock 2 \u22121,5s', { kind: 'clock', nodes: list(node(2)), offsetMs: -1500, rate: 1 }],
+  ['edit * leader 1', { kind: 'edit', from: { kind: 'all' }, to: list({ kind: 'leader' }), drop: 1 }],
+  ['delay 0 1 50', { kind: 'delay', from: list(node(0)), to: list(node(1)), delayMs: 50, jitterMs: 0 }],
+  [
+    'delay * * 1s 5ms',
+    { kind: 'delay', from: { kind: 'all' }, to: { kind: 'all' }, delayMs: 1000, jitterMs: 5 },
+  ],
+  [
+    'delay random 2 5',
+    { kind: 'delay', from: list({ kind: 'random' }), to: list(node(2)), delayMs: 5, jitterMs: 0 },
+  ],
+  ['cut 0,1 followers', { kind: 'edit', from: list(node(0), node(1)), to: { kind: 'followers' }, drop: 1 }],
+  ['clog 0 1', { kind: 'clog', from: list(node(0)), to: list(node(1)), on: true }],
+  ['clog 0 1 off', { kind: 'clog', from: list(node(0)), to: list(node(1)), on: false }],
   [
     'filter $old * Heartbeat',
     {
       kind: 'filter',
-      from: { kind: 'name', name: 'old' },
-      to: null,
+      from: list({ kind: 'name', name: 'old' }),
+      to: { kind: 'all' },
       message: 'Heartbeat',
       on: true,
     },
@@ -83,8 +93,8 @@ const ACTIONS: readonly (readonly [line: string, action: unknown])[] = [
   ['kill random', { kind: 'kill', nodes: { kind: 'picks', picks: [{ kind: 'random' }] } }],
   ['revive all', { kind: 'revive', nodes: { kind: 'all' } }],
   ['pause 0,3', { kind: 'pause', nodes: { kind: 'picks', picks: [node(0), node(3)] } }],
-  ['clock 2 -1m 1.5', { kind: 'clock', node: node(2), offsetMs: -60_000, rate: 1.5 }],
-  ['disk 1 slow 200ms', { kind: 'disk', node: node(1), fault: { kind: 'slow', delayMs: 200 } }],
+  ['clock 2 -1m 1.5', { kind: 'clock', nodes: list(node(2)), offsetMs: -60_000, rate: 1.5 }],
+  ['disk 1 slow 200ms', { kind: 'disk', nodes: list(node(1)), fault: { kind: 'slow', delayMs: 200 } }],
   ['add 5', { kind: 'add', node: node(5), host: null }],
   ['add 5 10.0.0.3', { kind: 'add', node: node(5), host: '10.0.0.3' }],
   ['debug matchIndex', { kind: 'debug', variable: 'matchIndex', node: null }],

@@ -11,11 +11,11 @@ import type { EntryTimes } from '../../../control/status/log-times.ts';
 import { isVoter } from '../../../control/status/votes.ts';
 import { statusText } from '../../status-text.ts';
 import { ArgumentReader } from '../argument-reader.ts';
-import type { ExecutionContext } from '../execution/execution-context.ts';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
 import { awaitFreshStatus } from '../execution/fresh-status.ts';
-import { leaderOf, type Picked, resolvePick } from '../execution/resolve-nodes.ts';
+import { leaderOf, type Picked, resolvePick, resolveSet } from '../execution/resolve-nodes.ts';
 import { quoteText, words } from '../quote.ts';
-import { type NodePick, printPick, readPick } from '../selector.ts';
+import { type NodePick, type NodeSet, printNodeSet, printPick, readNodeSet, readPick } from '../selector.ts';
 import { type Change, command, takesLong, whileProgressing } from './command-row.ts';
 
 const MEMBERS: Change = { stays: 'members come and go with their data' };
@@ -49,6 +49,15 @@ async function untilItVotes(added: number, context: ExecutionContext): Promise<v
     await awaitFreshStatus(context);
     if (isLearning()) await context.sleep(PROMOTION_INTERVAL_MS);
   }
+}
+
+async function takeSnapshot(node: number, context: ExecutionContext): Promise<CommandAnswer> {
+  const index = await context.control.perform({ kind: 'request', node, request: { kind: 'snapshot' } });
+  await awaitFreshStatus(context);
+  const raft = context.control.status().nodes[node]?.raft;
+  const keepsEntries = raft != null && raft.snapshotIndex === index && raft.firstIndex <= index;
+  const kept = keepsEntries ? `, but keeps its log from ${raft.firstIndex} on` : '';
+  return { text: `node ${node} has a snapshot at ${index}${kept}`, data: { node, index } };
 }
 
 export const CLUSTER_COMMANDS = {
@@ -116,23 +125,23 @@ export const CLUSTER_COMMANDS = {
     logs: { transfer: 'command' },
     takesMs: whileProgressing,
   }),
-  snapshot: command<{ readonly kind: 'snapshot'; readonly node: NodePick }>({
+  snapshot: command<{ readonly kind: 'snapshot'; readonly nodes: NodeSet }>({
     group: 'cluster',
     forms: {
-      NODE: 'Makes a node take a snapshot. The log keeps up to 5,000 earlier entries, so only a follower that is further behind gets the snapshot. With a data directory and `history_mb: 0`, the log keeps none.',
+      NODES:
+        'Makes a node take a snapshot. The log keeps up to 5,000 earlier entries, so only a follower that is further behind gets the snapshot. With a data directory and `history_mb: 0`, the log keeps none.',
     },
     examples: ['snapshot 0', 'snapshot leader'],
     change: { stays: null },
-    parse: reader => ({ kind: 'snapshot', node: readPick(reader) }),
-    print: ({ node }) => words('snapshot', printPick(node)),
-    run: async (action, context) => {
-      const node = resolvePick(action.node, context);
-      const index = await context.control.perform({ kind: 'request', node, request: { kind: 'snapshot' } });
-      await awaitFreshStatus(context);
-      const raft = context.control.status().nodes[node]?.raft;
-      const keepsEntries = raft != null && raft.snapshotIndex === index && raft.firstIndex <= index;
-      const kept = keepsEntries ? `, but keeps its log from ${raft.firstIndex} on` : '';
-      return { text: `node ${node} has a snapshot at ${index}${kept}`, data: { node, index } };
+    parse: reader => ({ kind: 'snapshot', nodes: readNodeSet(reader) }),
+    print: ({ nodes }) => words('snapshot', printNodeSet(nodes)),
+    run: async ({ nodes }, context) => {
+      const answers = await Promise.all(resolveSet(nodes, context).map(node => takeSnapshot(node, context)));
+      const [first] = answers;
+      if (first === undefined) throw new ControlError('node-down', 'none of these nodes is up');
+      return answers.length === 1
+        ? first
+        : { text: answers.map(({ text }) => text).join('\n'), data: answers.map(({ data }) => data) };
     },
     logs: { snapshot: 'command' },
     takesMs: whileProgressing,

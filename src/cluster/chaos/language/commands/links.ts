@@ -10,7 +10,7 @@ import { MESSAGE_TYPES } from '../../../router/message-language.ts';
 import { type ArgumentReader, printDuration } from '../argument-reader.ts';
 import { quoteBytes, words } from '../quote.ts';
 import { command } from './command-row.ts';
-import { type OnLink, onLink, printEnds, readEnds, resolveLink } from './link-ends.ts';
+import { changeLinks, type OnLink, onLink, printEnds, readEnds } from './link-ends.ts';
 
 /** Reads `on` or `off`. Default: on. */
 const readSwitch = (reader: ArgumentReader): boolean => {
@@ -30,7 +30,7 @@ export const LINK_COMMANDS = {
   delay: command<OnLink<'delay', { readonly delayMs: number; readonly jitterMs: number }>>({
     group: 'links',
     forms: { 'FROM TO MS [JITTER]': 'Delays messages by MS plus a random time up to JITTER.' },
-    examples: ['delay 0 * 50ms 10ms', 'delay * * 20'],
+    examples: ['delay 0,1 2,3,4 30ms', 'delay 0 * 50ms 10ms', 'delay * * 20'],
     change: 'links',
     parse: reader => ({
       kind: 'delay',
@@ -127,8 +127,9 @@ export const LINK_COMMANDS = {
     print: ({ from, to, message, on }) =>
       words('filter', printEnds(from, to), quoteBytes(message), on ? '' : 'off'),
     run: async (action, context) => {
-      const { from, to, name } = resolveLink(action, context);
-      await context.control.perform({ ...action, from, to });
+      const name = await changeLinks(action, context, link =>
+        context.control.perform({ ...action, ...link }),
+      );
       return { text: `${name}: ${action.message} ${action.on ? 'never passes' : 'passes'}` };
     },
     logs: { filter: 'fault' },

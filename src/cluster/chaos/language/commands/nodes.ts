@@ -4,44 +4,57 @@
  * @module
  */
 
-import type { NodeState } from '../../../../contract/status/status.ts';
-import type { DiskFault } from '../../../common/actions/action.ts';
+import type { NodeState, NodeStatus } from '../../../../contract/status/status.ts';
+import type { ActionKind, ClusterAction, DiskFault } from '../../../common/actions/action.ts';
 import { ControlError, type ControlErrorCode } from '../../../common/rpc/control-error.ts';
 import { type ArgumentReader, printDuration } from '../argument-reader.ts';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
 import { faultTargets } from '../execution/fault-targets.ts';
-import { CANDIDATES, type Picked, resolvePick, resolveSet } from '../execution/resolve-nodes.ts';
+import { CANDIDATES, resolveSet } from '../execution/resolve-nodes.ts';
 import { words } from '../quote.ts';
-import { type NodeSet, printNodeSet, printPick, readNodeSet, readPick } from '../selector.ts';
+import { type NodeSet, printNodeSet, readNodeSet, readNodeWord } from '../selector.ts';
 import { command, takesLong } from './command-row.ts';
 import { letTimeGoOn } from './time.ts';
 
-type DiskAction = Picked<'disk'> | Picked<'damage'>;
+/** An action of one node, as it is typed for several. */
+type OnEach<Kind extends ActionKind> = Omit<ClusterAction<Kind>, 'node'> & { readonly nodes: NodeSet };
+
+type DiskAction = OnEach<'disk'> | OnEach<'damage'>;
 
 const readDiskAction = (reader: ArgumentReader): DiskAction => {
-  const node = readPick(reader);
+  const nodes = readNodeSet(reader);
   const kind = reader.choice(
     ['ok', 'full', 'eio', 'slow', 'corrupt', 'lose'] as const,
     'a disk state: ok, full, eio, slow MS, corrupt or lose',
   );
-  if (kind === 'corrupt' || kind === 'lose') return { kind: 'damage', node, damage: kind };
-  if (kind !== 'slow') return { kind: 'disk', node, fault: { kind } };
+  if (kind === 'corrupt' || kind === 'lose') return { kind: 'damage', nodes, damage: kind };
+  if (kind !== 'slow') return { kind: 'disk', nodes, fault: { kind } };
   const delayMs = reader.durationMs({ bareUnitMs: 1, what: 'a time in milliseconds' });
-  return { kind: 'disk', node, fault: { kind, delayMs } };
+  return { kind: 'disk', nodes, fault: { kind, delayMs } };
 };
 
-const damageDisk = async (action: Picked<'damage'>, context: ExecutionContext): Promise<CommandAnswer> => {
-  const { damage } = action;
-  const node = resolvePick(action.node, context, { among: 'member' });
-  await context.control.perform({ ...action, node });
-  return {
-    text: `disk of ${node}: ${damage === 'lose' ? 'lost' : 'corrupted'}`,
-    data: { line: words('disk', node, damage), groups: [[node]] },
-  };
-};
+/** Returns the members on which it has acted. @param prefers the nodes that chance chooses first */
+async function performOnEach(
+  { nodes: set, ...action }: DiskAction | OnEach<'clock'>,
+  context: ExecutionContext,
+  prefers: (node: NodeStatus) => boolean,
+): Promise<readonly number[]> {
+  const nodes = resolveSet(set, context, 'member', prefers);
+  if (nodes.length === 0) throw new ControlError('bad-node', 'there is no follower');
+  for (const node of nodes) await context.control.perform({ ...action, node });
+  return nodes;
+}
 
 const printDiskFault = (fault: DiskFault): string =>
   words(fault.kind, fault.kind === 'slow' ? printDuration(fault.delayMs) : '');
+
+const printDiskState = (action: DiskAction): string =>
+  action.kind === 'damage' ? action.damage : printDiskFault(action.fault);
+
+function diskStateText(action: DiskAction): string {
+  if (action.kind === 'damage') return action.damage === 'lose' ? 'lost' : 'corrupted';
+  return action.fault.kind === 'slow' ? `slow ${action.fault.delayMs} ms` : action.fault.kind;
+}
 
 type Verb = 'kill' | 'revive' | 'pause' | 'resume';
 
@@ -194,17 +207,17 @@ export const NODE_COMMANDS = {
     },
     logs: { timeout: 'fault' },
   }),
-  clock: command<Picked<'clock'>>({
+  clock: command<OnEach<'clock'>>({
     group: 'nodes',
     forms: {
-      'NODE OFFSET [RATE]':
+      'NODES OFFSET [RATE]':
         'Causes clock skew: shifts the clock of a node and changes its rate (1 is the real rate).',
     },
     examples: ['clock 2 +10s', 'clock leader -500ms 1.2', 'clock 2 0'],
     change: { stays: '`clock NODE 0` sets it right' },
     parse: reader => ({
       kind: 'clock',
-      node: readPick(reader),
+      nodes: readNodeWord(reader),
       offsetMs: reader.durationMs({
         bareUnitMs: 1,
         signed: true,
@@ -212,49 +225,39 @@ export const NODE_COMMANDS = {
       }),
       rate: reader.atEnd ? 1 : reader.number('a rate 0–100', rate => rate >= 0 && rate <= 100),
     }),
-    print: ({ node, offsetMs, rate }) =>
-      words('clock', printPick(node), printDuration(offsetMs), rate === 1 ? '' : rate),
+    print: ({ nodes, offsetMs, rate }) =>
+      words('clock', printNodeSet(nodes), printDuration(offsetMs), rate === 1 ? '' : rate),
     run: async (action, context) => {
       const isRepair = action.offsetMs === 0 && action.rate === 1;
-      const node = resolvePick(action.node, context, {
-        among: 'member',
-        prefers: ({ clockOffsetMs, clockRate = 1 }) => isRepair && (clockOffsetMs !== 0 || clockRate !== 1),
-      });
-      await context.control.perform({ ...action, node });
-      return { text: `clock of ${node}: offset ${action.offsetMs} ms, rate ${action.rate}` };
+      const nodes = await performOnEach(
+        action,
+        context,
+        ({ clockOffsetMs, clockRate = 1 }) => isRepair && (clockOffsetMs !== 0 || clockRate !== 1),
+      );
+      return { text: `clock of ${nodes.join()}: offset ${action.offsetMs} ms, rate ${action.rate}` };
     },
     logs: { clock: 'fault' },
   }),
   disk: command<DiskAction>({
     group: 'nodes',
     forms: {
-      'NODE ok': 'Ends `full`, `eio` and `slow`.',
-      'NODE full': 'Makes the disk of a node full.',
-      'NODE eio': 'Fails writes with an I/O error, which stops the node.',
-      'NODE slow MS': 'Delays each fsync by MS.',
-      'NODE corrupt': 'Overwrites bytes of a log in memory. The cluster rebuilds the node.',
-      'NODE lose': 'Deletes all files of a disk in memory. The cluster rebuilds the node.',
+      'NODES ok': 'Ends `full`, `eio` and `slow`.',
+      'NODES full': 'Makes the disk of a node full.',
+      'NODES eio': 'Fails writes with an I/O error, which stops the node.',
+      'NODES slow MS': 'Delays each fsync by MS.',
+      'NODES corrupt': 'Overwrites bytes of a log in memory. The cluster rebuilds the node.',
+      'NODES lose': 'Deletes all files of a disk in memory. The cluster rebuilds the node.',
     },
     examples: ['disk 1 full', 'disk leader slow 200ms', 'disk 1 ok', 'disk leader corrupt'],
     change: { stays: '`disk NODE ok` ends it, and the cluster rebuilds a corrupt or lost disk' },
     parse: readDiskAction,
-    print: action =>
-      words(
-        'disk',
-        printPick(action.node),
-        action.kind === 'damage' ? action.damage : printDiskFault(action.fault),
-      ),
+    print: action => words('disk', printNodeSet(action.nodes), printDiskState(action)),
     run: async (action, context) => {
-      if (action.kind === 'damage') return damageDisk(action, context);
-      const { fault } = action;
-      const node = resolvePick(action.node, context, {
-        among: 'member',
-        prefers: ({ diskFault }) => fault.kind === 'ok' && diskFault !== null,
-      });
-      await context.control.perform({ ...action, node });
+      const isRepair = action.kind === 'disk' && action.fault.kind === 'ok';
+      const nodes = await performOnEach(action, context, ({ diskFault }) => isRepair && diskFault !== null);
       return {
-        text: `disk of ${node}: ${fault.kind}${fault.kind === 'slow' ? ` ${fault.delayMs} ms` : ''}`,
-        data: { line: words('disk', node, printDiskFault(fault)), groups: [[node]] },
+        text: `disk of ${nodes.join()}: ${diskStateText(action)}`,
+        data: { line: words('disk', nodes.join(), printDiskState(action)), groups: [nodes] },
       };
     },
     logs: { disk: 'fault', damage: 'fault' },

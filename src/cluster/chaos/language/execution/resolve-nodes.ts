@@ -128,8 +128,9 @@ export function resolveSet(
   set: NodeSet,
   context: ExecutionContext,
   among: keyof typeof CANDIDATES = 'running',
+  prefers: Choice['prefers'] = () => false,
 ): readonly number[] {
-  if (set.kind === 'picks') return [...new Set(resolvePicks(set.picks, context, { among }))];
+  if (set.kind === 'picks') return [...new Set(resolvePicks(set.picks, context, { among, prefers }))];
   const leading = set.kind === 'followers' ? leadingNode(context) : null;
   const fitting = candidatesOf(among, context);
   if (set.kind !== 'random-count') return fitting.map(({ node }) => node).filter(node => node !== leading);
