@@ -63,8 +63,8 @@ class HistoryChecker {
 }
 
 export interface ScriptWorkloadOptions {
-  /** Returns the addresses of the current members. */
-  readonly members: () => readonly NodeAddress[];
+  /** Returns the addresses of the current members. Without `node`, a member's position is its number. */
+  readonly members: () => readonly (NodeAddress & { readonly node?: number })[];
   readonly seed: number;
   /** `start` calls a function, which may throw. The checks of a script's own calls need no login. */
   readonly access: Access | (() => Access);
@@ -78,6 +78,7 @@ interface Settings {
   readonly rate: number | null;
   readonly readShare: number;
   readonly stale?: true;
+  readonly via?: readonly number[];
 }
 
 const TIMEOUT_MS = 600;
@@ -162,14 +163,18 @@ export class ScriptWorkload {
     if (this.#isClosed) return;
     this.#settings = settings;
     this.#known = this.#members();
-    const { workloads, clients, rate, readShare, stale = false } = settings;
+    const { workloads, clients, rate, readShare, stale = false, via } = settings;
+    // A removed node has the position -1, where no client connects.
+    const clientNodes = via?.map(wanted =>
+      this.#members().findIndex(({ node }, at) => (node ?? at) === wanted),
+    );
     for (const name of workloads) this.#used.add(name);
     this.#load.resume();
-    if (readShare < 1) this.#load.startMarkers({ rate, hasClientFaults: true });
+    if (readShare < 1) this.#load.startMarkers({ rate, hasClientFaults: true, clientNodes });
     const fullSpeed = this.#isSimulated ? { rate: clients * SIMULATED_CLIENT_RATE } : {};
     const pace = rate === null ? fullSpeed : { rate };
     const name = workloads.length === 1 ? String(workloads[0]) : 'mixed';
-    const phase = { name, workloads, clients, readShare, stale, durationMs: LONGEST_MS };
+    const phase = { name, workloads, clients, readShare, stale, clientNodes, durationMs: LONGEST_MS };
     this.#running = this.#load.run({ ...phase, ...pace });
     // The error is reported by the code that stops the clients.
     this.#running.catch(() => undefined);

@@ -130,6 +130,8 @@ function parsed(
 function refusalOf(action: PlainAction): string | null {
   if (action.kind === 'workload' && action.settings.stale)
     return 'a series checks every read, so it takes no stale reads';
+  if (action.kind === 'workload' && action.via !== undefined)
+    return 'a series places its clients itself, so it takes no via';
   if (action.kind === 'expect' && ['not-linearizable', 'write-lost'].includes(action.condition.kind))
     return 'a series expects a linearizable history';
   if ('condition' in action && ['latency', 'throughput'].includes(action.condition.kind))

@@ -45,6 +45,8 @@ export interface MemoryLoadSettings {
   readonly rate: number | null;
   readonly readShare: number;
   readonly stale?: boolean;
+  /** The nodes to which the clients may connect. Default: all. */
+  readonly via?: readonly number[] | undefined;
   /** Mean pause between two probes of a scene. */
   readonly probePauseMs?: number;
 }
@@ -136,30 +138,33 @@ export class MemoryLoad {
     return source;
   }
 
-  #open(place: number, { isFinal = false, isStale = false }): LoadClient {
-    const { nodes, connect, sleep, nowNs, onCall, callsPerNode, timeoutMs = TIMEOUT_MS } = this.#options;
+  #open(place: number, { isFinal = false, isStale = false }, via?: readonly number[]): LoadClient {
+    const nodes = via?.length ?? this.#options.nodes;
+    const nodeAt = (at: number): number => via?.[at] ?? at;
+    const { connect, sleep, nowNs, onCall, callsPerNode, timeoutMs = TIMEOUT_MS } = this.#options;
     return new LoadClient({
       number: ++this.#lastClient,
       nextNumber: () => ++this.#lastClient,
       nodes,
       node: place % nodes,
       stays: staysWithNode(place, nodes),
-      connect: async node => {
-        const connection = await connect(node, isFinal ? 2 * timeoutMs : timeoutMs);
+      connect: async at => {
+        const connection = await connect(nodeAt(at), isFinal ? 2 * timeoutMs : timeoutMs);
         if (isStale) await connection?.execute(['READONLY']);
         return connection;
       },
       sleep,
       nowNs,
-      onCall,
+      onCall: onCall && ((call, at) => onCall(call, nodeAt(at))),
       callsPerNode,
-      record: (operation, node) => this.#record({ node, ...operation, ...(isFinal && { phase: 'final' }) }),
+      record: (operation, at) =>
+        this.#record({ node: nodeAt(at), ...operation, ...(isFinal && { phase: 'final' }) }),
     });
   }
 
   async #run(place: number, settings: MemoryLoadSettings, sources: readonly Source[]): Promise<void> {
     const { clients, rate, readShare, stale = false } = settings;
-    const client = this.#open(place, { isStale: stale });
+    const client = this.#open(place, { isStale: stale }, settings.via);
     const random = new LoadRandom(this.#options.seed, this.#lastClient);
     const gapMs = rate === null ? THINKING_MS : (1_000 * clients) / rate;
     await client.run({

@@ -18,6 +18,7 @@ interface Settings {
   readonly workloads: readonly string[];
   readonly clients: number;
   readonly rate: number | null;
+  readonly via?: readonly number[];
 }
 
 interface Counts {
@@ -98,6 +99,11 @@ export class ScriptWorkloads {
       await this.#storeLoad.start(settings);
       return;
     }
+    if (settings.via !== undefined)
+      throw new ControlError(
+        'unsupported',
+        `${name} takes no via, because its judge needs clients at every node`,
+      );
     const end = new AbortController();
     const { clients, seed, latencyMs } = this.#options;
     const result = runWorkload(clients, {

@@ -30,6 +30,8 @@ export interface WorkloadSettings {
   readonly readShare: number;
   /** Set if each client reads from its own node without contacting the leader. Such reads may be stale. */
   readonly stale?: true;
+  /** The nodes at which the clients stay. Default: all members. */
+  readonly via?: readonly number[];
 }
 
 export const DEFAULT_CLIENTS = 8;
@@ -88,6 +90,7 @@ export interface WorkloadRunner {
 
 /** An address to which clients can connect. */
 export interface WorkloadAddress {
+  readonly node: number;
   readonly host: string;
   readonly port: number;
 }

@@ -8,12 +8,20 @@ import { plainCount } from '../../../../base/text/count.ts';
 import { ControlError } from '../../../common/rpc/control-error.ts';
 import type { ArgumentReader } from '../argument-reader.ts';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
+import { statusOf } from '../execution/read-measure.ts';
+import { resolveSet } from '../execution/resolve-nodes.ts';
 import { words } from '../quote.ts';
+import { type NodeSet, printNodeSet, readNodeSet } from '../selector.ts';
 import { DEFAULT_CLIENTS, DEFAULT_READ_SHARE, WORKLOAD_WORDS, type WorkloadSettings } from '../workload.ts';
 import { command } from './command-row.ts';
 
-type WorkloadAction =
-  { readonly kind: 'workload'; readonly settings: WorkloadSettings } | { readonly kind: 'workload-stop' };
+interface StartAction {
+  readonly kind: 'workload';
+  readonly settings: WorkloadSettings;
+  readonly via?: NodeSet;
+}
+
+type WorkloadAction = StartAction | { readonly kind: 'workload-stop' };
 
 const MAX_CLIENTS = 1_000;
 const MAX_RATE = 1_000_000;
@@ -45,6 +53,7 @@ const readWorkload = (reader: ArgumentReader): WorkloadAction => {
   let rate: number | null = null;
   let readShare: number | null = null;
   let isStale = false;
+  let via: NodeSet | null = null;
   while (!reader.atEnd) {
     if (clients === null && reader.keyword('clients')) {
       clients = reader.integer(1, MAX_CLIENTS, 'a number of clients');
@@ -54,8 +63,10 @@ const readWorkload = (reader: ArgumentReader): WorkloadAction => {
       readShare = reader.probability();
     } else if (!isStale && reader.keyword('stale')) {
       isStale = true;
+    } else if (via === null && reader.keyword('via')) {
+      via = readNodeSet(reader);
     } else {
-      reader.failHere('clients, rate, reads or stale, each once');
+      reader.failHere('clients, rate, reads, stale or via, each once');
     }
   }
   return {
@@ -67,10 +78,11 @@ const readWorkload = (reader: ArgumentReader): WorkloadAction => {
       readShare: readShare ?? DEFAULT_READ_SHARE,
       ...(isStale ? { stale: true as const } : {}),
     },
+    ...(via !== null && { via }),
   };
 };
 
-const printWorkload = ({ workloads, clients, rate, readShare, stale }: WorkloadSettings): string =>
+const printWorkload = ({ settings: { workloads, clients, rate, readShare, stale }, via }: StartAction): string =>
   words(
     'workload',
     workloads.length === WORKLOAD_WORDS.length ? 'all' : workloads.join(','),
@@ -78,22 +90,33 @@ const printWorkload = ({ workloads, clients, rate, readShare, stale }: WorkloadS
     rate === null ? '' : `rate ${rate}`,
     readShare === DEFAULT_READ_SHARE ? '' : `reads ${readShare}`,
     stale === true ? 'stale' : '',
+    via === undefined ? '' : `via ${printNodeSet(via)}`,
   );
+
+/** @throws ControlError `bad-node` */
+function membersIn(set: NodeSet, context: ExecutionContext): readonly number[] {
+  const nodes = resolveSet(set, context, 'member');
+  const removed = nodes.find(node => statusOf(node, context.control.status()).state === 'removed');
+  if (removed !== undefined) throw new ControlError('bad-node', `node ${removed} is no member`);
+  if (nodes.length === 0) throw new ControlError('bad-node', 'there is no follower');
+  return nodes;
+}
 
 /** @throws ControlError `refused` if a workload is running already */
 const startWorkload = async (
-  settings: WorkloadSettings,
+  { settings, via: set }: StartAction,
   context: ExecutionContext,
 ): Promise<CommandAnswer> => {
   const runner = await context.workload();
   if (runner.isRunning) throw new ControlError('refused', 'a workload is running: workload stop ends it');
+  const via = set && membersIn(set, context);
   const { log } = context.owners;
   if (!context.hasWorkload && log !== null) log.flush = null;
   context.hasWorkload = true;
-  await runner.start(settings);
+  await runner.start({ ...settings, ...(via && { via }) });
   const { workloads, clients, rate } = settings;
   const pace = rate === null ? '' : `, ${rate} calls a second`;
-  const text = `${plainCount(clients, 'client')}: ${workloads.join(', ')}${pace}`;
+  const text = `${plainCount(clients, 'client')}: ${workloads.join(', ')}${pace}${via ? `, via ${via.join()}` : ''}`;
   return runner.history === null ? { text } : { text, data: runner.history };
 };
 
@@ -113,16 +136,16 @@ export const WORKLOAD_COMMANDS = {
   workload: command<WorkloadAction>({
     group: 'session',
     forms: {
-      'WORKLOADS [clients N] [rate N] [reads P] [stale]':
-        'Starts clients that read and write, and records every call.',
+      'WORKLOADS [clients N] [rate N] [reads P] [stale] [via NODES]':
+        'Starts clients that read and write, and records every call. `via` keeps them at these nodes.',
       stop: 'Ends the clients of the workload.',
     },
-    examples: ['workload register', 'workload counter,bank clients 4 rate 500 reads 0.3', 'workload stop'],
+    examples: ['workload register', 'workload counter,bank clients 4 rate 500 reads 0.3', 'workload register via 0,1', 'workload stop'],
     change: { stays: '`workload stop` ends it' },
     parse: readWorkload,
-    print: action => (action.kind === 'workload' ? printWorkload(action.settings) : 'workload stop'),
+    print: action => (action.kind === 'workload' ? printWorkload(action) : 'workload stop'),
     run: (action, context) =>
-      action.kind === 'workload' ? startWorkload(action.settings, context) : stopWorkload(context),
+      action.kind === 'workload' ? startWorkload(action, context) : stopWorkload(context),
     logs: { workload: 'command', 'workload-stop': 'command' },
   }),
 };

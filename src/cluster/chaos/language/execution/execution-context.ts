@@ -197,7 +197,7 @@ export class ExecutionContext {
         this.control
           .status()
           .nodes.filter(({ state }) => state !== 'removed')
-          .map(({ host, port }) => ({ host, port }));
+          .map(({ node, host, port }) => ({ node, host, port }));
       const opened = openWorkload(members, this.seed);
       this.#withWorkload.add(this);
       this.#workload = opened;
