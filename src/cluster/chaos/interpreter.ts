@@ -277,7 +277,7 @@ class LineInterpreter implements Interpreter {
         return caller.report?.send(call) ?? null;
       },
       onCall: (call, fate) => {
-        caller.record?.called(call);
+        caller.record?.called(call, fate);
         caller.call = call;
         caller.fate = fate;
       },

@@ -4,6 +4,7 @@
  * @module
  */
 import { count } from '../../../base/text/count.ts';
+import type { WriteFate } from '../../common/actions/write-fate.ts';
 
 export interface DraftLine {
   readonly text: string;
@@ -23,8 +24,10 @@ export interface DraftLine {
    * reproduces it. Otherwise a comment has these words, such as `the value of city`.
    */
   readonly unseen?: string;
-  /** Set for a read that only the `unseen` lines after it need. */
+  /** Set for a read, or for a comment on it, that only the `unseen` lines after it need. */
   readonly isFinalRead?: true;
+  /** Set for a weaker form of the line before. A script needs it only if that line does not hold in every run. */
+  readonly isFallback?: true;
   /** The keys on whose values the line depends. */
   readonly keys?: readonly string[];
   /** Set for a command that only checks a condition, such as `wait until`. */
@@ -41,6 +44,18 @@ export interface WrittenKey {
   readonly args: readonly string[];
   /** Set if a command has removed random elements. */
   readonly isDrawn?: true;
+  /** Set if a command has given the key a TTL. */
+  readonly hadTtl?: true;
+  /** The time since the last such command, or else since the first write. Null: that command has named a point in time. */
+  readonly timedForMs: number | null;
+}
+
+/** A write whose outcome was unknown when its call ended. */
+export interface OpenWrite {
+  /** The name of its client in the script. Null: that client has written again, so no condition can name this write. */
+  readonly client: string | null;
+  readonly keys: readonly string[];
+  readonly fate: WriteFate;
 }
 
 /** What clients outside the session have written. */
@@ -57,6 +72,9 @@ export interface Draft {
   readonly atFullSpeed?: readonly DraftLine[];
   /** The keys of database 0 that the session has written, in the order of their last writes. */
   readonly written: readonly WrittenKey[];
+  readonly openWrites: readonly OpenWrite[];
+  /** Sentences on the writes that no final value covers. */
+  readonly unchecked: readonly string[];
   /** The keys that other users of the command language have written. The lines lack their commands. */
   readonly sharedKeys: ReadonlySet<string>;
   /** Whether the store had keys before the session. */

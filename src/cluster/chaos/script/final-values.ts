@@ -3,7 +3,9 @@
  *
  * @module
  */
+import { hideSecrets } from '../../../base/text/secrets.ts';
 import { isWholeReply, itemsOf, type RecordedReply } from '../../../contract/calls/recorded-reply.ts';
+import { formatNumber } from '../../../store/kv/numbers/double.ts';
 import { SIZE_COMMANDS } from '../../../store/node/status/key-content.ts';
 import { printCondition } from '../language/condition.ts';
 import { keyList, quoteBytes, words } from '../language/quote.ts';
@@ -27,6 +29,8 @@ const SAMPLE_ELEMENTS = 10;
 const MAX_BYTES = 2_000;
 /** A key with less time left could expire before the end of a slower run. */
 const MIN_TTL_MS = 10_000;
+/** A run of the script may be slower or faster than the session, so the bounds of a TTL leave this room. */
+const TTL_ROOM = { share: 0.1, ms: 5_000 };
 const READER = 'as final';
 
 type Read = readonly [name: string, ...rest: string[]];
@@ -60,6 +64,22 @@ function readsOf(type: string, size: number, { args, isDrawn }: WrittenKey): rea
   }
 }
 
+/** Returns the tests of `TTL`. A script may omit the pauses of its session, so the upper bound is near the TTL as it was set. */
+function ttlTests(leftMs: number, { timedForMs }: WrittenKey): readonly string[] {
+  if (leftMs === -1) return timedForMs === undefined ? [] : ['is -1'];
+  if (leftMs < MIN_TTL_MS) return [];
+  if (timedForMs === null) return ['> 0'];
+  const lowMs = (1 - TTL_ROOM.share) * leftMs - TTL_ROOM.ms;
+  const highMs = (1 + TTL_ROOM.share) * (leftMs + (timedForMs ?? 0)) + TTL_ROOM.ms;
+  return [`>= ${Math.floor(lowMs / 1_000)}`, `<= ${Math.ceil(highMs / 1_000)}`];
+}
+
+/** Returns a reply as the client of a script gets it: a score is `inf` there, not `Infinity`. */
+function asSent(reply: RecordedReply): RecordedReply {
+  if (reply.type === 'array') return { ...reply, items: reply.items.map(asSent) };
+  return reply.type === 'double' ? { ...reply, value: formatNumber(Number(reply.value)) } : reply;
+}
+
 /** The ID of a stream's entry usually comes from the clock, so only its fields count. */
 function testsOf(args: readonly string[], reply: RecordedReply): readonly ReturnType<typeof valueTest>[] {
   if (args[0] !== 'xrevrange' || !('items' in reply)) return [valueTest(args, reply)];
@@ -79,7 +99,8 @@ async function linesOf(written: WrittenKey, { copyAt, read }: FinalReader): Prom
   const leftMs = Number((await first('pttl')) ?? -1);
   const soon = leftMs >= 0 && leftMs < MIN_TTL_MS ? 'expires soon' : null;
   const expectation = (text: string, doubt = soon, part = 'value'): DraftLine => ({
-    text: `expect ${text}`,
+    // The lines of the session have the same masks.
+    text: hideSecrets(`expect ${text}`),
     role: 'reply',
     unseen: `the ${part} of ${quoteBytes(key)}`,
     ...(doubt !== null && { doubt }),
@@ -89,7 +110,8 @@ async function linesOf(written: WrittenKey, { copyAt, read }: FinalReader): Prom
     role: 'command',
     isFinalRead: true,
   });
-  const ttl = leftMs < MIN_TTL_MS ? [] : [call('ttl', key), expectation('reply > 0', null, 'TTL')];
+  const ofTtl = ttlTests(leftMs, written).map(test => expectation(`reply ${test}`, null, 'TTL'));
+  const ttl = ofTtl.length === 0 ? [] : [call('ttl', key), ...ofTtl];
   if (type === 'none' || (type === 'string' && size <= MAX_BYTES)) {
     const reply = await read(['get', key]);
     if (reply === null || !isWholeReply(reply)) return null;
@@ -98,12 +120,15 @@ async function linesOf(written: WrittenKey, { copyAt, read }: FinalReader): Prom
     const condition = printCondition({ kind: 'value', key, ...at, value, negated: false });
     return [expectation(words(condition, copyAt === null ? '' : 'within 5s')), ...ttl];
   }
-  const lines: DraftLine[] = [];
-  for (const [name, ...rest] of readsOf(type, size, written)) {
+  const reads = readsOf(type, size, written);
+  const isPartial = reads[0]?.[0] === SIZE_COMMANDS[type]?.toLowerCase();
+  const remark = `Of ${quoteBytes(key)}, the script checks only the size${reads.length > 1 ? ' and a sample' : ''}.`;
+  const lines: DraftLine[] = isPartial ? [{ text: remark, role: 'comment', isFinalRead: true }] : [];
+  for (const [name, ...rest] of reads) {
     const asked = [name, key, ...rest];
     const reply = await read(asked);
     if (reply === null) return null;
-    const tests = testsOf(asked, reply);
+    const tests = testsOf(asked, asSent(reply));
     lines.push(
       call(...asked),
       ...tests.map(({ test, doubt }) => expectation(`reply ${test}`, soon ?? doubt)),

@@ -8,7 +8,9 @@ import { messageOf } from '../../../base/text/errors.ts';
 import { UNNAMED_KEYS } from '../../../contract/calls/touched-keys.ts';
 import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { KvResult } from '../../common/actions/action.ts';
+import type { WriteFate } from '../../common/actions/write-fate.ts';
 import { ControlError } from '../../common/rpc/control-error.ts';
+import { latestFate } from '../language/execution/check-fate.ts';
 import { checkHistory } from '../language/execution/check-history.ts';
 import type { ExecutionContext } from '../language/execution/execution-context.ts';
 import { awaitFreshStatus } from '../language/execution/fresh-status.ts';
@@ -17,6 +19,7 @@ import type { Caller } from '../language/execution/session-clients.ts';
 import { keyList } from '../language/quote.ts';
 import type { Draft, DraftLine, OtherWrites, Recording, TryDraft } from '../language/session-recording.ts';
 import { type FinalReader, finalValueLines } from './final-values.ts';
+import { fateLines } from './open-writes.ts';
 import { recordingOf } from './recorded-script.ts';
 
 const LINEARIZABLE = 'expect linearizable';
@@ -26,6 +29,8 @@ const CONVERGED: DraftLine = { text: 'expect converged within 10s', role: 'check
 export interface Ending {
   readonly isViolated: boolean;
   readonly reader: FinalReader | null;
+  /** Returns what the cluster now knows about a write. Default: nothing. */
+  readonly latestFate?: (fate: WriteFate) => Promise<WriteFate | undefined>;
   readonly otherWrites: (keys: readonly string[]) => Promise<OtherWrites>;
 }
 
@@ -71,7 +76,7 @@ const withoutKeys = (lines: readonly DraftLine[], { keys }: OtherWrites): readon
 };
 
 /** Without the check of the history, a script would expect a stale reply, and pass. */
-export async function withEnding(draft: Draft, { isViolated, reader, otherWrites }: Ending): Promise<Draft> {
+export async function withEnding(draft: Draft, { isViolated, reader, otherWrites, latestFate: fateNow = async () => undefined }: Ending): Promise<Draft> {
   const used = new Set(draft.lines.flatMap(({ keys = [] }) => keys));
   const unrecorded = await otherWrites([...used]);
   const others: OtherWrites = {
@@ -98,8 +103,9 @@ export async function withEnding(draft: Draft, { isViolated, reader, otherWrites
   const own = draft.written.filter(({ key }) => !others.keys.includes(key));
   const readsOtherKeys = draft.hadKeys || remarks.length > 0;
   const ending: readonly DraftLine[] = [
-    ...remarks.map(text => ({ text, role: 'comment' }) as const),
+    ...[...remarks, ...draft.unchecked].map(text => ({ text, role: 'comment' }) as const),
     ...(isChecked ? [] : [history]),
+    ...(await fateLines(draft.openWrites, fateNow)),
     ...(await finalValueLines(own, reader)).map(line => ({
       ...line,
       ...(readsOtherKeys && { readsOtherKeys }),
@@ -126,7 +132,17 @@ export async function endedDraft(
   const draft = draftOf();
   if (draft === null) return null;
   const { otherWrites } = context.recorder;
-  const ending = { isViolated: await isViolated(draft, context, caller), reader, otherWrites };
+  const ending = {
+    isViolated: await isViolated(draft, context, caller),
+    reader,
+    otherWrites,
+    latestFate: (fate: WriteFate) =>
+      latestFate(fate, context).catch(error => {
+        // The host of the write's node may be gone.
+        if (error instanceof ControlError) return undefined;
+        throw error;
+      }),
+  };
   return withEnding(isRead ? draft : { ...draft, written: [] }, ending);
 }
 

@@ -5,6 +5,7 @@
  */
 import type { CommandResult } from '../../control/handle.ts';
 import { type Action, type PlainAction, rowOf, withoutTry } from '../language/command-table.ts';
+import { keyList, quoteBytes } from '../language/quote.ts';
 import type { WrittenKey } from '../language/session-recording.ts';
 import { BY_CHANCE, type CallReply } from './recorded-replies.ts';
 
@@ -72,23 +73,65 @@ export function waitsForElection(action: PlainAction): boolean {
     : ['leader-exists', 'converged'].includes(condition.kind);
 }
 
-export function writtenKeysOf(commands: readonly RanCommand[]): readonly WrittenKey[] {
-  const written = new Map<string, WrittenKey>();
+/** The commands and options that set or remove a TTL. A script may do so too. */
+const CHANGES_TTL = /^(?:[ep]x(?:at)?|p?setex|p?expire(?:at)?|persist|restore|eval|evalsha|fcall)$/i;
+const NAMES_DEADLINE = /^(?:[ep]xat|p?expireat|absttl)$/i;
+const CHANGES_FIELD_TTL = /^h(?:p?expire(?:at)?|setex|getex)$/i;
+
+interface Write {
+  readonly call: CallReply;
+  readonly atMs: number;
+  readonly database: string;
+}
+
+function writesIn(commands: readonly RanCommand[]): readonly Write[] {
   const databases = new Map<string | null, string | undefined>();
-  for (const { action, call } of commands) {
+  return commands.flatMap(({ action, call, start }) => {
     const plain = withoutTry(action);
     const client = 'client' in plain ? plain.client : null;
-    if (call === null) continue;
+    if (call === null) return [];
+    if (client !== null && /^select$/i.test(call.args[0] ?? '')) databases.set(client, call.args[1]);
+    return { call, atMs: start.atMs, database: databases.get(client) ?? '0' };
+  });
+}
+
+export function writtenKeysOf(commands: readonly RanCommand[], endMs: number): readonly WrittenKey[] {
+  const written = new Map<string, WrittenKey>();
+  for (const { call, atMs, database } of writesIn(commands)) {
+    if (database !== '0') continue;
     const { args } = call;
-    if (client !== null && /^select$/i.test(args[0] ?? '')) databases.set(client, args[1]);
-    if ((databases.get(client) ?? '0') !== '0') continue;
+    const has = (word: RegExp): boolean => args.some(arg => word.test(arg));
+    const isTimed = has(CHANGES_TTL) && !CHANGES_FIELD_TTL.test(args[0] ?? '');
     for (const key of call.written) {
-      const isDrawn = call.doubt === BY_CHANCE || written.get(key)?.isDrawn === true;
+      const earlier = written.get(key);
       written.delete(key);
-      written.set(key, { key, args, ...(isDrawn && { isDrawn }) });
+      written.set(key, {
+        ...earlier,
+        key,
+        args,
+        ...(call.doubt === BY_CHANCE && { isDrawn: true }),
+        ...(isTimed && { timedForMs: has(NAMES_DEADLINE) ? null : endMs - atMs }),
+      });
     }
   }
   return [...written.values()];
+}
+
+/** Says what the final values of the written keys do not cover. */
+export function uncheckedWritesOf(commands: readonly RanCommand[]): readonly string[] {
+  const writes = writesIn(commands);
+  const keysOf = (some: readonly Write[]): string => keyList([...new Set(some.flatMap(({ call }) => call.written))]);
+  const named = (name: RegExp) => writes.filter(({ call }) => name.test(call.args[0] ?? ''));
+  const elsewhere = writes.filter(({ call, database }) => database !== '0' && call.written.length > 0);
+  const ofFields = named(CHANGES_FIELD_TTL);
+  return [
+    ...Map.groupBy(elsewhere, ({ database }) => database)
+      .entries()
+      .map(([database, own]) => `No line checks the final values in database ${quoteBytes(database)}: ${keysOf(own)}`),
+    ...(ofFields.length > 0 ? [`No line checks the TTLs of the fields of these keys: ${keysOf(ofFields)}`] : []),
+    ...(named(/^(?:eval|evalsha|fcall)$/i).length > 0 ? ['No line checks a key that a Lua script writes without naming it in KEYS.'] : []),
+    ...(named(/^(?:move|swapdb)$/i).length > 0 ? ['No line checks the keys that MOVE or SWAPDB brings into a database.'] : []),
+  ];
 }
 
 /** Returns the commands of time that have brought a fault to its moment: a `step drop`, or a fault while a call waits in stopped time. */

@@ -18,6 +18,7 @@ import type { NodePick } from '../language/selector.ts';
 import type { Draft, DraftLine } from '../language/session-recording.ts';
 import { tokenize } from '../language/tokenizer.ts';
 import { drawnFaultsOf } from './fault-actions.ts';
+import { namesOfOpenWrites, openWritesOf } from './open-writes.ts';
 import {
   ignoresRoles,
   isOfTime,
@@ -25,6 +26,7 @@ import {
   type RanCommand,
   type Situation,
   stepsToFaults,
+  uncheckedWritesOf,
   waitsForElection,
   writtenKeysOf,
 } from './ran-commands.ts';
@@ -90,7 +92,7 @@ export const transferLine = (leader: number, { anyMessage }: Pick<Session, 'anyM
 const isSameReign = (one: Situation, other: Situation): boolean =>
   one.leader === other.leader && one.term === other.term;
 
-export function draftOf(recorded: Session): Pick<Draft, 'lines' | 'atFullSpeed' | 'written' | 'hasChance'> {
+export function draftOf(recorded: Session): Pick<Draft, 'lines' | 'atFullSpeed' | 'written' | 'openWrites' | 'unchecked' | 'hasChance'> {
   const commands = recorded.commands.filter(ran => !isRefusedFault(ran));
   const running = <Moment extends Situation>(situation: Moment): Moment => ({ ...situation, speed: 1 });
   const untimed = commands.flatMap(ran =>
@@ -102,7 +104,9 @@ export function draftOf(recorded: Session): Pick<Draft, 'lines' | 'atFullSpeed' 
     ...(onlyWatches && {
       atFullSpeed: draftLines({ ...recorded, commands: untimed, end: running(recorded.end) }),
     }),
-    written: writtenKeysOf(commands),
+    written: writtenKeysOf(commands, recorded.end.atMs),
+    openWrites: openWritesOf(commands),
+    unchecked: uncheckedWritesOf(commands),
     hasChance: commands.some(
       ({ start, end, call }) =>
         start.hasFaults || end?.hasFaults || call?.mayBeStale || call?.doubt === BY_CHANCE,
@@ -162,6 +166,7 @@ class Pacer {
       needs?.leader === null &&
       needs.speed === 1 &&
       awaited?.call?.outcome !== 'served' &&
+      awaited?.call?.fate === undefined &&
       (awaited?.call?.written.length ?? 0) > 0 &&
       passedMs >= MIN_PAUSE_MS;
     const pauseMs = Math.min(mustSettle ? Math.max(passedMs, this.#settlingMs) : passedMs, longestMs);
@@ -217,6 +222,7 @@ class EntryWriter {
   readonly #session: Session;
   readonly #names: SpareNames;
   readonly #neededSteps: ReadonlySet<RanCommand>;
+  readonly #writeNames: ReadonlyMap<RanCommand, string>;
   /** The sets from which a command has removed random members. */
   readonly #drawnKeys = new Set<string>();
   readonly #writtenKeys = new Set<string>();
@@ -229,6 +235,7 @@ class EntryWriter {
     this.#session = session;
     this.#names = new SpareNames(session.commands);
     this.#neededSteps = stepsToFaults(session.commands);
+    this.#writeNames = namesOfOpenWrites(session.commands);
     const newest = new Map<string, RanCommand>();
     for (const ran of session.commands) {
       const plain = withoutTry(ran.action);
@@ -243,7 +250,10 @@ class EntryWriter {
   entriesOf(ran: RanCommand, next: RanCommand | undefined): readonly Entry[] {
     const { action, start, end, call } = ran;
     // The script sets the leader, and only a fault of a link can move the leadership unnoticed.
-    const plain = withChosen(withoutTry(action), this.#session.chosen, !start.hasLinkFaults) as PlainAction;
+    const chosen = withChosen(withoutTry(action), this.#session.chosen, !start.hasLinkFaults) as PlainAction;
+    const name = this.#writeNames.get(ran);
+    const named = name === undefined ? null : withStart(chosen, call?.node ?? null, () => name);
+    const plain = named?.kind === 'call' ? { ...named, isOpen: opensCall(chosen) } : chosen;
     const typed = print(plain) === print(withoutTry(action)) ? ran.typed : undefined;
     const keys = call?.keys ?? [];
     if (call !== null) this.#lastKeys.set(null, keys).set('client' in plain ? plain.client : null, keys);
@@ -313,15 +323,16 @@ class EntryWriter {
     const readsOtherKeys = call.outcome === 'served' && (keys.length === 0 || this.#mayReadOtherKeys(keys));
     for (const key of call.written) this.#writtenKeys.add(key);
     if (test === null) return [];
-    return [
-      {
-        text: words('expect', subject, test),
-        role: 'reply',
-        keys,
-        ...(doubt !== null && { doubt }),
-        ...(readsOtherKeys && { readsOtherKeys }),
-      },
-    ];
+    const line: DraftLine = {
+      text: words('expect', subject, test),
+      role: 'reply',
+      keys,
+      ...(doubt !== null && { doubt }),
+      ...(readsOtherKeys && { readsOtherKeys }),
+    };
+    if (call.outcome === 'served') return [line];
+    // Chance may decide whether a call is refused, or its outcome unknown.
+    return [line, { ...line, text: words('expect', subject, 'is error'), isFallback: true }];
   }
 
   /** Waits for an open call at the place where it has ended in the session. */
@@ -331,13 +342,13 @@ class EntryWriter {
     const isReplaced = at !== null && (this.#laterCalls.get(ran)?.start.number ?? at.number) < at.number;
     if (at === null || client === null || isReplaced) return [];
     // A client that waits without `start` gives up by itself.
-    if (ran.call?.outcome === 'unknown')
+    if (ran.call?.outcome === 'unknown' && ran.call.fate === undefined)
       return isTypedOpen ? [] : [{ at, needs: null, lines: [command(`try clients named ${client} break`)] }];
     const ended = command(`try wait until reply of ${client} is not pending within ${REPLY_LIMIT}`);
-    const [expected] = this.#expectation(ran, `reply of ${client}`);
+    const expected = this.#expectation(ran, `reply of ${client}`);
     // The reply to a `start` can come before the end of its line.
     const place = ran.end !== null && ran.end.number > at.number ? ran.end : at;
-    return [{ at: place, needs: null, lines: expected === undefined ? [ended] : [ended, expected] }];
+    return [{ at: place, needs: null, lines: [ended, ...expected] }];
   }
 }
 

@@ -11,6 +11,7 @@ import {
   type RecordedReply,
 } from '../../../contract/calls/recorded-reply.ts';
 import { keysTouchedBy, UNNAMED_KEYS } from '../../../contract/calls/touched-keys.ts';
+import type { WriteFate } from '../../common/actions/write-fate.ts';
 import type { EndedCall } from '../../control/handle.ts';
 import { printItems } from '../language/reply-condition.ts';
 
@@ -40,6 +41,8 @@ export interface CallReply {
   readonly mayBeStale: boolean;
   /** `served`: the store has executed or rejected the command. */
   readonly outcome: 'served' | 'unavailable' | 'unknown';
+  /** Set for a write with an unknown outcome, if its node tracks what becomes of it. */
+  readonly fate?: WriteFate;
   /** The words after `reply`. Null: the success of the line says everything. */
   readonly test: string | null;
   readonly doubt: string | null;
@@ -60,7 +63,7 @@ export function valueTest(args: readonly string[], reply: RecordedReply): Pick<C
   return { test: `is ${items}`, doubt };
 }
 
-export function callReplyOf({ args, node, mayBeStale, outcome }: EndedCall): CallReply {
+export function callReplyOf({ args, node, mayBeStale, outcome }: EndedCall, fate?: WriteFate): CallReply {
   const { keys, written } = keysTouchedBy(args);
   const call = { node, args, keys, written: written.filter(key => key !== UNNAMED_KEYS), mayBeStale };
   if (outcome?.ok === true)
@@ -71,5 +74,6 @@ export function callReplyOf({ args, node, mayBeStale, outcome }: EndedCall): Cal
     };
   const code = errorCodeOf(outcome?.reply ?? null);
   if (!UNAVAILABLE.has(code)) return { ...call, outcome: 'served', test: `is error ${code}`, doubt: null };
-  return { ...call, outcome: outcome === null ? 'unknown' : 'unavailable', test: 'is error', doubt: null };
+  if (outcome !== null) return { ...call, outcome: 'unavailable', test: 'is refused', doubt: null };
+  return { ...call, outcome: 'unknown', test: 'is unknown', doubt: null, ...(fate && { fate }) };
 }

@@ -41,8 +41,8 @@ function historyCheck(line: DraftLine, { failed, undecided }: LineTrial, runs: n
 
 function expectation(line: DraftLine, { failed, undecided }: LineTrial, runs: number): Written {
   if (line.hasFailed) return violation(line, failed, runs);
-  if (line.doubt !== undefined) return comment(line, line.doubt);
-  if (line.isAdded)
+  if (line.doubt !== undefined) return line.isFallback ? OMITTED : comment(line, line.doubt);
+  if (line.isAdded || line.isFallback)
     return runs > 0 && failed + undecided === 0 ? { lines: [line.text], outcome: 'holds' } : OMITTED;
   if (runs === 0)
     return line.role === 'check' ? { lines: [line.text], outcome: 'holds' } : comment(line, 'not checked');
@@ -65,19 +65,32 @@ function written(line: DraftLine, trial: LineTrial, runs: number): Written {
   return { lines: [`${mayFail ? 'try ' : ''}${line.text}`], outcome: 'command' };
 }
 
-/** Omits each final read that no expectation follows, because even its command shows the type of a key. Names each unchecked value once. */
-function withoutIdleReads(lines: readonly DraftLine[], all: readonly Written[]): readonly Written[] {
-  const isUsed = (at: number): boolean =>
-    lines[at]?.text.startsWith('expect reply') === true && (all[at]?.outcome === 'holds' || isUsed(at + 1));
-  const named = new Set<string>();
-  return all.map((one, at) => {
-    const { isFinalRead, unseen } = lines[at] ?? {};
-    if (isFinalRead) return isUsed(at + 1) ? one : OMITTED;
-    if (unseen === undefined || one.outcome !== 'comment') return one;
-    if (named.has(unseen)) return OMITTED;
-    named.add(unseen);
-    return one;
-  });
+/** Returns the places of the lines that check one final read: that read, and the expectations after it. */
+function finalChecksIn(lines: readonly DraftLine[]): readonly (readonly number[])[] {
+  const checks: number[][] = [];
+  for (const [at, { isFinalRead, unseen, text }] of lines.entries()) {
+    if (!isFinalRead && unseen === undefined) continue;
+    if (lines[at - 1]?.isFinalRead || text.startsWith('expect reply')) checks.at(-1)?.push(at);
+    else checks.push([at]);
+  }
+  return checks;
+}
+
+/**
+ * Omits each needless fallback, and each final check that the simulator has not wholly reproduced. Even its read shows the type of a key,
+ * and one bound may hold by luck. One comment stands for all such checks of a value.
+ */
+function pruned(lines: readonly DraftLine[], all: readonly Written[]): readonly Written[] {
+  const kept = all.map((one, at) => (lines[at]?.isFallback && all[at - 1]?.outcome === 'holds' ? OMITTED : one));
+  const named = new Set<string | undefined>();
+  for (const places of finalChecksIn(lines)) {
+    const failed = places.find(at => all[at]?.outcome === 'comment');
+    if (failed === undefined) continue;
+    const subject = lines[failed]?.unseen;
+    for (const at of places) if (at !== failed || named.has(subject)) kept[at] = OMITTED;
+    named.add(subject);
+  }
+  return kept;
 }
 
 /** @param trial the simulated runs, or why there are none */
@@ -88,7 +101,7 @@ export function recordingOf(path: string, draft: Draft, trial: Trial | string): 
     isAtFullSpeed,
   }: Trial = typeof trial === 'string' ? { runs: 0, lines: [] } : trial;
   const drafted = (isAtFullSpeed && draft.atFullSpeed) || draft.lines;
-  const all = withoutIdleReads(
+  const all = pruned(
     drafted,
     drafted.map((line, at) => written(line, trials[at] ?? UNTRIED, runs)),
   );

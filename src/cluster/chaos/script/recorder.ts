@@ -10,6 +10,7 @@ import { keysTouchedBy, UNNAMED_KEYS } from '../../../contract/calls/touched-key
 import { activeFaultsOf, faultsOf, linesOf } from '../../../contract/faults/active-faults.ts';
 import { isPassable } from '../../../contract/link-faults.ts';
 import type { ClusterStatus } from '../../../contract/status/status.ts';
+import type { WriteFate } from '../../common/actions/write-fate.ts';
 import type { CommandResult, EndedCall } from '../../control/handle.ts';
 import { type Action, isCommandName, rowOf, withoutTry } from '../language/command-table.ts';
 import type { ExecutionContext } from '../language/execution/execution-context.ts';
@@ -51,7 +52,7 @@ interface Take {
 
 /** Takes the outcome of a recorded command. */
 export interface CommandRecord {
-  called(call: EndedCall): void;
+  called(call: EndedCall, fate?: WriteFate): void;
   ended(result: CommandResult): void;
 }
 
@@ -172,8 +173,8 @@ export class Recorder {
     for (const take of takes) take.commands.push(command);
     count(typed ?? print(action));
     return {
-      called: call => {
-        command.call = { ...callReplyOf(call), end: this.#situation() };
+      called: (call, fate) => {
+        command.call = { ...callReplyOf(call, fate), end: this.#situation() };
         count(command.call.test ?? '');
         const { written } = keysTouchedBy(call.args);
         for (const { sharedKeys } of others)

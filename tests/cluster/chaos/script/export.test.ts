@@ -231,8 +231,49 @@ test('a refusal in the minority stays an expectation, and a refused fault leaves
   const { script } = await exported(
     typing('put a 1', 'transfer 0', 'isolate 0', 'via 0 get a', 'revive 1', 'try revive 2'),
   );
-  assert.match(script, 'try via 0 get a\nexpect reply is error\n');
+  assert.match(script, 'try via 0 get a\nexpect reply is refused\n');
   assert.not.match(script, 'revive');
+});
+
+test('a lost write must be lost in the same way: its outcome is unknown, and its entry is replaced', async () => {
+  const { script } = await exported(
+    typing('transfer 0', 'put a 1', 'isolate 0', 'via 0 set a lost', 'wait until leader is not 0', 'put a 2', 'heal', 'wait until converged'),
+  );
+  assert.match(script, /^try as writer-1 via 0 set a lost\nexpect reply is unknown\n(?!expect reply)/m);
+  assert.match(script, 'expect fate of writer-1 is replaced within 10s');
+  assert.is((await simulated(script, 1)).verdict, 'PASS');
+  assert.is((await simulated(script.replace('isolate 0', 'isolate 0\nwait 8s'), 1)).verdict, 'FAIL');
+});
+
+test('writes that were open at the same time each get their fate', async () => {
+  const { script } = await exported(async ({ type }) => {
+    for (const line of ['transfer 0', 'put a 1', 'isolate 0']) await type(line);
+    await Promise.all(['via 0 set a x', 'via 0 set b y', 'as ann via 0 set c z'].map(type));
+    for (const line of ['wait until leader is not 0', 'put a 2', 'heal', 'wait until converged']) await type(line);
+  });
+  assert.equal(
+    script.match(/(?<=^expect fate of )\S+(?= is replaced)/gm),
+    ['writer-1', 'writer-2', 'ann'],
+    script,
+  );
+});
+
+test('a TTL has two bounds, which need no pause, and a removed TTL stays removed', async () => {
+  const { script } = await exported(typing('set a 1 ex 100', 'wait 10s', 'set b 1 ex 100', 'persist b'));
+  assert.not.match(script, /^wait/m);
+  assert.is((await simulated(script, 1)).verdict, 'PASS');
+  for (const seconds of [50, 200])
+    assert.is((await simulated(script.replace('a 1 ex 100', `a 1 ex ${seconds}`), 1)).verdict, 'FAIL');
+  assert.match(script, 'ttl b\nexpect reply is -1\n');
+});
+
+test('a script names the writes that it does not check, and checks an infinite score', async () => {
+  const { script } = await exported(
+    typing('as ann select 2', 'as ann set far 1', `eval "redis.call('set', 'hidden', '1')" 0`, 'hsetex h ex 100 fields 1 f 1', 'xadd log 1-1 f 1', 'zadd z inf top'),
+  );
+  for (const remark of [/database 2: far$/m, /Lua script writes/, /fields of these keys: h$/m, /^# Of log, .* only/m])
+    assert.match(script, remark);
+  assert.match(script, /^expect reply is top inf$/m);
 });
 
 test('a stale read stays an expectation that fails', async () => {
@@ -300,7 +341,7 @@ test('no earlier value, size or type of a written key enters the script, with or
       },
       { isSimulated },
     );
-    assert.not.match(bodyOf(script).join('\n'), /sesame|321|4711|6000|hgetall|range|strlen/);
+    assert.not.match(bodyOf(script).join('\n'), /sesame|321|4711|6000|hgetall|range|strlen|size/);
     assert.is(/^expect value of own is 1$/m.test(script), isSimulated);
   }
 });

@@ -84,6 +84,8 @@ const draftOf = (...lines: Draft['lines']): Draft => ({
   written: [],
   hadKeys: false,
   sharedKeys: new Set(),
+  openWrites: [],
+  unchecked: [],
   missing: null,
   hasChance: false,
 });

@@ -9,18 +9,20 @@ import type { ExecutionContext } from './execution-context.ts';
 import { type Observation, undecided } from './observation.ts';
 import type { SentWrite, SessionClients } from './session-clients.ts';
 
+const freshFates = (node: number, { control }: ExecutionContext): Promise<readonly ListedFate[]> =>
+  control.perform({ kind: 'debug', node, variable: 'fresh-fates' }) as Promise<readonly ListedFate[]>;
+
+/** Returns what the cluster now knows about a write, or undefined if it no longer tracks the write. */
+export const latestFate = async (known: WriteFate, context: ExecutionContext): Promise<WriteFate | undefined> =>
+  isFinal(known) ? known : (await freshFates(known.origin, context)).findLast(({ fate }) => fate.id === known.id)?.fate;
+
 /** Only the reply has the id of the fate. Until then, the line stands for it. */
 async function fateOf(
   { result, typedLine, node }: SentWrite,
-  { control }: ExecutionContext,
+  context: ExecutionContext,
 ): Promise<WriteFate | undefined> {
-  const known = result?.fate;
-  if (result !== null && (known === undefined || isFinal(known))) return known;
-  const action = { kind: 'debug', node: known?.origin ?? node() ?? 0, variable: 'fresh-fates' } as const;
-  const listed = (await control.perform(action)) as readonly ListedFate[];
-  return listed.findLast(({ fate, waitingLine }) =>
-    known === undefined ? waitingLine === typedLine : fate.id === known.id,
-  )?.fate;
+  if (result !== null) return result.fate && latestFate(result.fate, context);
+  return (await freshFates(node() ?? 0, context)).findLast(({ waitingLine }) => waitingLine === typedLine)?.fate;
 }
 
 export async function checkFate(
