@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isOfHistory } from '../../cluster/chaos/language/condition.ts';
+import { isOfHistory } from '../../cluster/chaos/language/conditions/condition-table.ts';
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
 import type { Gap } from '../../harness/load/gaps.ts';
 import { type Measurements, measureHistory } from '../../harness/load/measure.ts';
@@ -20,6 +20,7 @@ const historyOf = ({ action, result }: ScriptStep): History | null =>
 
 /** Returns how long after its start a step stops the clients for a check. Null for any other step. */
 function checkAfterMs({ action, elapsedMs }: ScriptStep): number | null {
+  if (action.kind === 'let' && action.value.kind === 'latency') return 0;
   if (action.kind !== 'expect') return null;
   if (isOfHistory(action.condition)) return 0;
   if (action.condition.kind !== 'latency' || action.limit?.kind === 'within') return null;

@@ -13,7 +13,7 @@
 
 import { minimize } from '../../base/minimize.ts';
 import { rowOf } from '../../cluster/chaos/language/command-table.ts';
-import { type Condition, isOfHistory } from '../../cluster/chaos/language/condition.ts';
+import { type Condition, isOfHistory } from '../../cluster/chaos/language/conditions/condition-table.ts';
 import { quoteText } from '../../cluster/chaos/language/quote.ts';
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.ts';
 import { parseScript } from '../../cluster/chaos/script/script.ts';

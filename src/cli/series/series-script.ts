@@ -21,7 +21,7 @@ import {
   type PlainAction,
   withoutTry,
 } from '../../cluster/chaos/language/command-table.ts';
-import { isOfHistory } from '../../cluster/chaos/language/condition.ts';
+import { isOfHistory } from '../../cluster/chaos/language/conditions/condition-table.ts';
 import { print } from '../../cluster/chaos/language/print.ts';
 import { startsFault } from '../../cluster/chaos/script/fault-actions.ts';
 import {
@@ -134,8 +134,10 @@ function refusalOf(action: PlainAction): string | null {
     return 'a series places its clients itself, so it takes no via';
   if (action.kind === 'expect' && ['not-linearizable', 'write-lost'].includes(action.condition.kind))
     return 'a series expects a linearizable history';
-  if ('condition' in action && ['latency', 'throughput'].includes(action.condition.kind))
-    return `a series measures the ${action.condition.kind} itself, and shows it in its table`;
+  const figure =
+    'condition' in action ? action.condition.kind : action.kind === 'let' ? action.value.kind : null;
+  if (figure === 'latency' || figure === 'throughput')
+    return `a series measures the ${figure} itself, and shows it in its table`;
   if (action.kind === 'speed' || action.kind === 'step')
     return 'a series measures time, so it cannot change its speed';
   return action.kind === 'record' || action.kind === 'record-stop' ? 'a series records no script' : null;

@@ -1,7 +1,10 @@
 /** Runs every condition in every form on a cluster where it is true, on one where it is false, and on one that does not answer. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Condition, isOfHistory } from '../../../src/cluster/chaos/language/condition.ts';
+import {
+  type Condition,
+  isOfHistory,
+} from '../../../src/cluster/chaos/language/conditions/condition-table.ts';
 import { parse } from '../../../src/cluster/chaos/language/parse.ts';
 import type { ScriptOutcome } from '../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { lostWritesFinding } from '../../../src/harness/load/history-verdict.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import { COMMAND_NAMES } from '../../../src/cluster/chaos/language/command-table.ts';
-import { CONDITION_FORMS } from '../../../src/cluster/chaos/language/form.ts';
+import { CONDITION_FORMS } from '../../../src/cluster/chaos/language/conditions/condition-table.ts';
 import { writeJunit } from '../../../src/harness/report/junit.ts';
 import { runScript, type ScriptOptions } from '../../../src/index.ts';
 import { raftkv } from '../../helpers/serve.ts';

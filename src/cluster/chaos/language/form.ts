@@ -10,8 +10,7 @@ import { RULE_NAMES } from '../../../contract/raft-rules.ts';
 import { REDIS_COMMANDS } from '../../control/clients/redis-commands.ts';
 import { MESSAGE_TYPES } from '../../router/message-language.ts';
 import { COMMAND_NAMES } from './command-table.ts';
-import { FATE_WORDS, ROLE_WORDS, STATE_WORDS } from './condition.ts';
-import { MEASURES, NODE_MEASURES } from './measure.ts';
+import { CONDITION_FORMS, CONDITIONS } from './conditions/condition-table.ts';
 import { OPERATORS } from './operator.ts';
 import { quoteBytes } from './quote.ts';
 import { WORKLOAD_WORDS } from './workload.ts';
@@ -23,43 +22,6 @@ interface FormContext {
   readonly messages?: readonly string[];
   readonly workloads?: readonly string[];
 }
-
-/** The forms that replace `CONDITION`. */
-export const CONDITION_FORMS: readonly string[] = [
-  'leader',
-  'no leader',
-  'leader is NODE',
-  'leader is not NODE',
-  'node NODE is STATE',
-  'node NODE is not STATE',
-  'converged',
-  'state hashes equal',
-  'available',
-  'available via NODE',
-  'unavailable',
-  'unavailable via NODE',
-  'value of KEY is VALUE',
-  'value of KEY is missing',
-  'value of KEY is not VALUE',
-  'value of KEY at NODE is VALUE',
-  'log of NODE is [not] TERMS',
-  'log of NODE is [not] log of NODE',
-  'vote of NODE is [not] NODE',
-  'vote of NODE is [not] none',
-  'latency PERCENTILE OPERATOR DURATION',
-  'throughput OPERATOR N',
-  'fate [of CLIENT] is [not] FATE',
-  'reply [of CLIENT] is [not] WORDS',
-  'reply [of CLIENT] is [not] error [ERROR]',
-  'reply [of CLIENT] contains WORDS',
-  'reply [of CLIENT] lacks VALUE',
-  'reply [of CLIENT] OPERATOR N',
-  'messages of CLIENT are [not] WORDS',
-  'messages of CLIENT contain WORDS',
-  'messages of CLIENT lack VALUE',
-  ...MEASURES.map(measure => `${measure} OPERATOR N`),
-  ...NODE_MEASURES.map(measure => `${measure} of NODE OPERATOR N`),
-];
 
 const KV_FORMS: readonly string[] = [
   'put KEY VALUE',
@@ -182,20 +144,14 @@ const wordsOf = (parameter: string, context: FormContext): readonly string[] => 
       return (context.keys ?? []).map(quoteBytes);
     case 'TYPE':
       return context.messages ?? MESSAGE_TYPES;
-    case 'STATE':
-      return [...ROLE_WORDS, ...STATE_WORDS];
     case 'RULE':
       return RULE_NAMES;
-    case 'FATE':
-      return FATE_WORDS;
     case 'FAULTS':
       return FAULT_KINDS;
     case 'WORKLOADS':
       return [...(context.workloads ?? []), ...WORKLOAD_WORDS, 'all'];
     case 'OPERATOR':
       return OPERATORS;
-    case 'PERCENTILE':
-      return ['p50', 'p99'];
     case 'SPEED':
       return ['1', '0.1', '0.01', '0'];
     case 'BANDWIDTH':
@@ -213,6 +169,6 @@ const wordsOf = (parameter: string, context: FormContext): readonly string[] => 
     case 'VARIABLE':
       return ['all', 'log', 'matchIndex', 'nextIndex', 'conn_mat', 'clients'];
     default:
-      return [];
+      return CONDITIONS.flatMap(({ parameters }) => parameters?.[parameter] ?? []);
   }
 };

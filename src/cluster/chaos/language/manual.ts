@@ -1,5 +1,5 @@
 /**
- * Generates the command lists of `docs/reference/chaos.md` from the command table.
+ * Generates the commands of `docs/reference/chaos.md`, and the conditions of `chaos-scripts.md`, from their tables.
  *
  * @module
  */
@@ -7,6 +7,7 @@
 import { RAFT_RULES, RULE_NAMES } from '../../../contract/raft-rules.ts';
 import { COMMAND_NAMES, COMMANDS, type CommandName, formHelpOf, usageOf } from './command-table.ts';
 import { COMMAND_GROUPS } from './commands/command-row.ts';
+import { CONDITIONS } from './conditions/condition-table.ts';
 
 const code = (text: string): string => `\`${text}\``;
 
@@ -44,6 +45,13 @@ function ruleTable(): string {
   return ['| name and script | rule | Raft paper |', '|---|---|---|', ...rows].join('\n');
 }
 
+function conditionTable(): string {
+  const rows = CONDITIONS.flatMap(({ manual }) => Object.entries(manual)).map(
+    cells => `| ${cells.join(' | ')} |`,
+  );
+  return ['| condition | holds if |', '|---|---|', ...rows].join('\n');
+}
+
 function withPart(manual: string, name: string, text: string): string {
   const mark = `<!-- ${name}: begin (generated) -->`;
   const begin = manual.indexOf(mark);
@@ -55,3 +63,7 @@ function withPart(manual: string, name: string, text: string): string {
 /** Returns the manual with current tables between their markers. @throws Error if a marker is missing */
 export const withCurrentTables = (manual: string): string =>
   withPart(withPart(manual, 'commands', manualTables()), 'rules', ruleTable());
+
+/** Like `withCurrentTables`, for the page on scripts. */
+export const withCurrentConditions = (manual: string): string =>
+  withPart(manual, 'conditions', conditionTable());

@@ -6,8 +6,8 @@
 import { wrap } from '../../../base/display/text.ts';
 import { COMMAND_NAMES, COMMANDS } from './command-table.ts';
 import { COMMAND_GROUPS } from './commands/command-row.ts';
-import { CONDITION_FORMS } from './form.ts';
-import { MEASURES } from './measure.ts';
+import { CONDITION_FORMS } from './conditions/condition-table.ts';
+import { MEASURES } from './conditions/measures.ts';
 
 const WIDTH = 79;
 const NAME_WIDTH = 11;

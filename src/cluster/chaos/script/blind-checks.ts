@@ -5,7 +5,7 @@
  */
 import { activeFaultsOf } from '../../../contract/faults/active-faults.ts';
 import type { ClusterStatus } from '../../../contract/status/status.ts';
-import { isOfHistory } from '../language/condition.ts';
+import { isOfHistory } from '../language/conditions/condition-table.ts';
 import { startsFault } from './fault-actions.ts';
 import type { ScriptStep } from './run-script.ts';
 

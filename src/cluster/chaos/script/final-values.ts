@@ -7,9 +7,9 @@ import { hideSecrets } from '../../../base/text/secrets.ts';
 import { isWholeReply, itemsOf, type RecordedReply } from '../../../contract/calls/recorded-reply.ts';
 import { formatNumber } from '../../../store/kv/numbers/double.ts';
 import { SIZE_COMMANDS } from '../../../store/node/status/key-content.ts';
-import { printCondition } from '../language/condition.ts';
+import { printCondition } from '../language/conditions/condition-table.ts';
 import { keyList, quoteBytes, words } from '../language/quote.ts';
-import { printItems } from '../language/reply-condition.ts';
+import { printItems } from '../language/conditions/reply-syntax.ts';
 import type { DraftLine, WrittenKey } from '../language/session-recording.ts';
 import { valueTest } from './recorded-replies.ts';
 

@@ -13,7 +13,7 @@ import {
 import { keysTouchedBy, UNNAMED_KEYS } from '../../../contract/calls/touched-keys.ts';
 import type { WriteFate } from '../../common/actions/write-fate.ts';
 import type { EndedCall } from '../../control/handle.ts';
-import { printItems } from '../language/reply-condition.ts';
+import { printItems } from '../language/conditions/reply-syntax.ts';
 
 /** A longer reply would make the script unreadable. */
 const MAX_REPLY_CHARACTERS = 10_000;

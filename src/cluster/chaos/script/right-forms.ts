@@ -5,7 +5,8 @@
  */
 
 import { COMMANDS, isCommandName, usageOf } from '../language/command-table.ts';
-import { CONDITION_FORMS, expandForm } from '../language/form.ts';
+import { CONDITION_FORMS } from '../language/conditions/condition-table.ts';
+import { expandForm } from '../language/form.ts';
 import { nearestName } from '../language/parse.ts';
 import type { CommandSyntaxError } from '../language/syntax-error.ts';
 import { isOneTypoAway } from '../language/typo.ts';

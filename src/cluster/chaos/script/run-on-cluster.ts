@@ -11,7 +11,7 @@ import type { ClusterStatus } from '../../../contract/status/status.ts';
 import type { ClientsStatus } from '../../control/clients/client-api.ts';
 import type { ClusterHandle, CommandResult, OwnedSource } from '../../control/handle.ts';
 import { withoutTry } from '../language/command-table.ts';
-import { isOfHistory } from '../language/condition.ts';
+import { isOfHistory } from '../language/conditions/condition-table.ts';
 import { textsIn } from '../language/word.ts';
 import type { WorkloadCounts } from '../language/workload.ts';
 import { beginRequest, processClockMs } from '../owner-requests.ts';

@@ -6,7 +6,7 @@
 
 import type { HistoryGaps } from '../../../contract/calls/script-call.ts';
 import { opensCall, rowOf } from '../language/command-table.ts';
-import { isOfAbsence } from '../language/condition.ts';
+import { isOfAbsence } from '../language/conditions/condition-table.ts';
 import { print } from '../language/print.ts';
 import type { RandomOutcome } from '../language/random-fault.ts';
 import { isHistoryCheck } from './blind-checks.ts';

@@ -14,25 +14,27 @@ import {
 } from '../../../../contract/faults/fault-kinds.ts';
 import { ControlError } from '../../../common/rpc/control-error.ts';
 import { type ArgumentReader, printDuration } from '../argument-reader.ts';
+import { lacksOnlyAsItem, valueOfCall } from '../conditions/check-reply.ts';
 import {
   type Condition,
+  checkCondition,
+  conditionRowOf,
   isOfAbsence,
   isOfHistory,
   printCondition,
   readCondition,
   readExpectation,
-} from '../condition.ts';
-import { checkCondition } from '../execution/check-condition.ts';
-import { lacksOnlyAsItem, valueOfCall } from '../execution/check-reply.ts';
+} from '../conditions/condition-table.ts';
+import { measureLatency, readPercent } from '../conditions/latency.ts';
+import { type Measured, printMeasured, readMeasure, readMeasured } from '../conditions/measures.ts';
+import { type PollResult, pollFor } from '../conditions/poll.ts';
+import { printReplyOf, readOwner } from '../conditions/reply-syntax.ts';
+import { measureThroughput, THROUGHPUT_WINDOW_MS } from '../conditions/throughput.ts';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
 import { awaitFreshStatus } from '../execution/fresh-status.ts';
-import { type PollResult, pollFor } from '../execution/poll.ts';
-import { readMeasure } from '../execution/read-measure.ts';
 import { resolvePick, withRoles } from '../execution/resolve-nodes.ts';
 import type { Caller } from '../execution/session-clients.ts';
-import { type Measured, printMeasured, readMeasured } from '../measure.ts';
 import { quoteBytes, quoteText, words } from '../quote.ts';
-import { printReplyOf, readOwner } from '../reply-condition.ts';
 import { type NodePick, printPick, readPick, readPickList, variableIn } from '../selector.ts';
 import { TRIAL_LIMIT_MS } from '../session-recording.ts';
 import { type CommandSpec, command, OTHER } from './command-row.ts';
@@ -51,9 +53,12 @@ export interface Expectation {
   readonly limit: Limit;
 }
 
+type LoadFigure = { readonly kind: 'throughput' } | { readonly kind: 'latency'; readonly percent: number };
+
 type LetValue =
   | NodePick
   | (Measured & { readonly kind: 'measure' })
+  | LoadFigure
   | { readonly kind: 'reply'; readonly client: string | null; readonly item: number | null };
 
 type RecordAction = { readonly kind: 'record'; readonly path: string } | { readonly kind: 'record-stop' };
@@ -93,10 +98,7 @@ const withStoppedTime = (seen: string, { control }: ExecutionContext): string =>
     ? `${seen}, and time stands still`
     : seen;
 
-/** The other conditions concern only the calls and the variables of the session. */
-const readsStatus = (condition: Condition): boolean =>
-  !isOfHistory(condition) &&
-  !['reply', 'messages', 'variable', 'latency', 'throughput'].includes(condition.kind);
+const readsStatus = (condition: Condition): boolean => conditionRowOf(condition).reads === 'cluster';
 
 /** Default timeout of `wait until`. */
 const DEFAULT_WITHIN_MS = 30_000;
@@ -130,6 +132,8 @@ const readLimit = (reader: ArgumentReader) => {
 const readLetValue = (reader: ArgumentReader): LetValue => {
   const measured = readMeasured(reader);
   if (measured !== null) return { kind: 'measure', ...measured };
+  if (reader.keyword('throughput')) return { kind: 'throughput' };
+  if (reader.keyword('latency')) return { kind: 'latency', percent: readPercent(reader) };
   if (!reader.keyword('reply')) {
     const pick = readPick(reader);
     const isDrawn = pick.kind === 'follower' || pick.kind === 'random';
@@ -146,6 +150,8 @@ const readLetValue = (reader: ArgumentReader): LetValue => {
 function printLetValue(value: LetValue): string {
   if (value.kind === 'reply')
     return words(printReplyOf(value.client), value.item === null ? '' : `item ${value.item}`);
+  if (value.kind === 'throughput') return 'throughput';
+  if (value.kind === 'latency') return `latency p${value.percent}`;
   return value.kind === 'measure' ? printMeasured(value) : printPick(value);
 }
 
@@ -156,12 +162,27 @@ function numberOf(measured: Measured, context: ExecutionContext): number {
   throw new ExpectationFailure(seen, true);
 }
 
+async function storeFigure(
+  name: string,
+  figure: LoadFigure,
+  context: ExecutionContext,
+): Promise<CommandAnswer> {
+  const { value, isKnown, seen } = await (figure.kind === 'latency'
+    ? measureLatency(figure.percent, context)
+    : measureThroughput(context));
+  if (!isKnown || !Number.isFinite(value))
+    throw new ExpectationFailure(`there is no number to store: ${seen}`, true);
+  context.setName(name, String(value));
+  return { text: `$${name} is ${value}: ${seen}`, data: value };
+}
+
 async function store(
   name: string,
   value: LetValue,
   context: ExecutionContext,
   { clients }: Caller,
 ): Promise<CommandAnswer> {
+  if (value.kind === 'throughput' || value.kind === 'latency') return storeFigure(name, value, context);
   if (value.kind === 'reply' || value.kind === 'name') {
     const bytes =
       value.kind === 'name'
@@ -356,6 +377,8 @@ export const SESSION_COMMANDS = {
         'Stores a follower that is none of these nodes. `random` takes `except` too.',
       'NAME = term [of NODE]': 'Stores the current term.',
       'NAME = commit [of NODE]': 'Stores the commit index. Any other number of a condition works likewise.',
+      'NAME = throughput': 'Stores the calls of the next second.',
+      'NAME = latency PERCENTILE': 'Stores the latency so far, in ms.',
       'NAME = reply [of CLIENT] [item N]': 'Stores the last reply, or one of its items.',
     },
     examples: ['let old = leader', 'let before = term'],
@@ -374,6 +397,7 @@ export const SESSION_COMMANDS = {
         throw error;
       }),
     logs: { let: 'command' },
+    takesMs: ({ value }) => (value.kind === 'throughput' ? THROUGHPUT_WINDOW_MS : 0),
   }),
   say: command<{ readonly kind: 'say'; readonly text: string }>({
     group: 'session',

@@ -8,14 +8,13 @@ import { plainCount } from '../../../../base/text/count.ts';
 import { ControlError } from '../../../common/rpc/control-error.ts';
 import type { ArgumentReader } from '../argument-reader.ts';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.ts';
-import { statusOf } from '../execution/read-measure.ts';
-import { resolveSet } from '../execution/resolve-nodes.ts';
+import { resolveSet, statusOf } from '../execution/resolve-nodes.ts';
 import { words } from '../quote.ts';
 import { type NodeSet, printNodeSet, readNodeSet } from '../selector.ts';
 import { DEFAULT_CLIENTS, DEFAULT_READ_SHARE, WORKLOAD_WORDS, type WorkloadSettings } from '../workload.ts';
 import { command } from './command-row.ts';
 
-interface StartAction {
+export interface StartAction {
   readonly kind: 'workload';
   readonly settings: WorkloadSettings;
   readonly via?: NodeSet;
@@ -82,7 +81,10 @@ const readWorkload = (reader: ArgumentReader): WorkloadAction => {
   };
 };
 
-const printWorkload = ({ settings: { workloads, clients, rate, readShare, stale }, via }: StartAction): string =>
+const printWorkload = ({
+  settings: { workloads, clients, rate, readShare, stale },
+  via,
+}: StartAction): string =>
   words(
     'workload',
     workloads.length === WORKLOAD_WORDS.length ? 'all' : workloads.join(','),
@@ -140,7 +142,12 @@ export const WORKLOAD_COMMANDS = {
         'Starts clients that read and write, and records every call. `via` keeps them at these nodes.',
       stop: 'Ends the clients of the workload.',
     },
-    examples: ['workload register', 'workload counter,bank clients 4 rate 500 reads 0.3', 'workload register via 0,1', 'workload stop'],
+    examples: [
+      'workload register',
+      'workload counter,bank clients 4 rate 500 reads 0.3',
+      'workload register via 0,1',
+      'workload stop',
+    ],
     change: { stays: '`workload stop` ends it' },
     parse: readWorkload,
     print: action => (action.kind === 'workload' ? printWorkload(action) : 'workload stop'),

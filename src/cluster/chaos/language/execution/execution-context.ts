@@ -179,7 +179,7 @@ export class ExecutionContext {
   /** @throws ControlError `bad-value` unless the name holds a whole number */
   valueOf(name: string): number {
     const value = this.bytesOf({ name });
-    if (!/^-?\d+$/.test(value))
+    if (!/^-?\d+(?:\.\d+)?$/.test(value))
       throw new ControlError('bad-value', `$${name} is ${quoteBytes(value)}, not a number`);
     return Number(value);
   }

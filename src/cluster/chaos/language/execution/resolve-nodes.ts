@@ -181,3 +181,9 @@ const existing = (node: number, nodes: readonly NodeStatus[]): number => {
   if (nodes.some(status => status.node === node)) return node;
   throw new ControlError('bad-node', `there is no node ${node}`);
 };
+
+export const statusOf = (node: number, status: ClusterStatus): NodeStatus => {
+  const found = status.nodes.find(candidate => candidate.node === node);
+  if (found === undefined) throw new ControlError('bad-node', `there is no node ${node}`);
+  return found;
+};

@@ -6,17 +6,11 @@
 
 import { errorCodeOf, isWholeReply, itemsOf } from '../../../../contract/calls/recorded-reply.ts';
 import { ControlError } from '../../../common/rpc/control-error.ts';
+import type { ExecutionContext } from '../execution/execution-context.ts';
+import type { Call, SessionClients } from '../execution/session-clients.ts';
 import { compare } from '../operator.ts';
-import {
-  isNumber,
-  printItems,
-  type ReplyCondition,
-  type StateTest,
-  type ValueTest,
-} from '../reply-condition.ts';
-import type { ExecutionContext } from './execution-context.ts';
 import { type Observation, undecided } from './observation.ts';
-import type { Call, SessionClients } from './session-clients.ts';
+import { isNumber, printItems, type ReplyCondition, type StateTest, type ValueTest } from './reply-syntax.ts';
 
 type Items = readonly (string | null)[];
 

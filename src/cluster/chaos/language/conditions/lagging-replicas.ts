@@ -4,7 +4,7 @@
  * @module
  */
 import { CaughtUp, WAIT_TIMEOUT_MS } from '../../../control/status/caught-up.ts';
-import type { ExecutionContext } from './execution-context.ts';
+import type { ExecutionContext } from '../execution/execution-context.ts';
 
 /** A timer may fire a little before the clock of the status has advanced as far. */
 const MARGIN_MS = 10;

@@ -1,16 +1,17 @@
 /**
- * Checks the history of a session: the calls of its workload, and its own key commands. The two use different keys.
+ * The conditions on the history of a session: the calls of its workload, and its own key commands. The two use different keys.
  *
  * @module
  */
 
 import type { HistoryQuestion, ScriptCalls } from '../../../../contract/calls/script-call.ts';
+import type { ExecutionContext } from '../execution/execution-context.ts';
+import { probeCluster } from '../execution/probe.ts';
+import type { Caller } from '../execution/session-clients.ts';
 import { keyList } from '../quote.ts';
 import type { HistoryFinding } from '../workload.ts';
-import type { ExecutionContext } from './execution-context.ts';
+import type { ConditionRow } from './condition-row.ts';
 import { type Observation, undecided } from './observation.ts';
-import { probeCluster } from './probe.ts';
-import type { Caller } from './session-clients.ts';
 
 /**
  * @param hadKeys set if the store had keys before the first call, whatever the log of calls assumes
@@ -68,3 +69,47 @@ async function checkOwnCalls(
 
 const observationOf = ({ isRefuted = false, ...found }: HistoryFinding): Observation =>
   found.holds || isRefuted ? found : undecided(found.seen);
+
+const TEXTS = {
+  linearizable: 'linearizable',
+  'not-linearizable': 'not linearizable',
+  'nothing-lost': 'no acknowledged write lost',
+  'write-lost': 'acknowledged write lost',
+} as const;
+
+type Kind = keyof typeof TEXTS;
+
+const KINDS = Object.keys(TEXTS) as readonly Kind[];
+
+export const HISTORY: ConditionRow<{ readonly kind: Kind }> = {
+  kinds: KINDS,
+  forms: Object.values(TEXTS),
+  manual: {
+    '`linearizable`, `not linearizable`':
+      'The [checker](harness.md#verdicts) proves that the [history](#check-the-history) is linearizable, or that it is not. Takes no `within` or `for`.',
+    '`no acknowledged write lost`':
+      'A final read of every key shows every acknowledged write. Takes no `within` or `for`.',
+  },
+  reads: 'history',
+  parse(reader) {
+    const kind = KINDS.find(one => reader.peekIs(TEXTS[one].split(' ', 1).join()));
+    const second = reader.peekText(1)?.toLowerCase();
+    if (kind === undefined || (kind === 'nothing-lost' && second === 'leader')) return null;
+    for (const word of TEXTS[kind].split(' ')) {
+      if (kind === 'nothing-lost' && word === 'acknowledged' && second !== word)
+        reader.failHere('leader or acknowledged write lost');
+      reader.expectKeyword(word);
+    }
+    return { kind };
+  },
+  print: ({ kind }) => TEXTS[kind],
+  async check({ kind }, context, caller) {
+    if (kind === 'linearizable' || kind === 'nothing-lost') return checkHistory(kind, context, caller);
+    const opposite = await checkHistory(
+      kind === 'write-lost' ? 'nothing-lost' : 'linearizable',
+      context,
+      caller,
+    );
+    return opposite.isUndecided === true ? opposite : { holds: !opposite.holds, seen: opposite.seen };
+  },
+};

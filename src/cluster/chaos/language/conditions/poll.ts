@@ -9,15 +9,13 @@
 
 import { CaughtUp } from '../../../control/status/caught-up.ts';
 import { reportsReach } from '../../../control/status/conditions.ts';
-import type { Condition } from '../condition.ts';
-import { checkCondition } from './check-condition.ts';
-import { awaitLatency, checkLatency } from './check-latency.ts';
-import { checkThroughput } from './check-throughput.ts';
-import type { ExecutionContext } from './execution-context.ts';
+import type { ExecutionContext } from '../execution/execution-context.ts';
+import { NotLogged, VacantRole } from '../execution/resolve-nodes.ts';
+import type { Caller } from '../execution/session-clients.ts';
+import type { Until } from './condition-row.ts';
+import { type Condition, checkCondition, conditionRowOf } from './condition-table.ts';
 import { willCatchUp } from './lagging-replicas.ts';
 import { type Observation, undecided } from './observation.ts';
-import { NotLogged, VacantRole } from './resolve-nodes.ts';
-import type { Caller } from './session-clients.ts';
 
 const INTERVAL_MS = 25;
 /** Maximum number of checks that run at the same time. At this limit, the next check starts when another has ended. */
@@ -33,9 +31,6 @@ export interface PollResult extends Observation {
   /** Set if the first check has decided. */
   readonly isFirst?: boolean;
 }
-
-/** Which result ends the polling early: `holds` stops at the first success, `fails` at the first failure. */
-type Until = 'holds' | 'fails';
 
 class Poll {
   /** The observation that decided, otherwise the newest one. Null: no check has ended. */
@@ -117,13 +112,9 @@ export async function pollFor(
   context: ExecutionContext,
   caller: Caller,
 ): Promise<PollResult> {
-  if (condition.kind === 'latency' || condition.kind === 'throughput') {
-    const startedAt = context.now();
-    const observation = await (condition.kind === 'throughput'
-      ? checkThroughput(condition, context, ms, until)
-      : (until === 'holds' ? awaitLatency : checkLatency)(condition, context, ms));
-    return { ...observation, elapsedMs: context.now() - startedAt };
-  }
+  const startedAt = context.now();
+  const ofPeriod = conditionRowOf(condition).checkPeriod?.(condition, context, ms, until);
+  if (ofPeriod !== undefined) return { ...(await ofPeriod), elapsedMs: context.now() - startedAt };
   // `within` promises a reply in time. Only a write that fails may need its whole timeout.
   const takesLateAnswers = until === 'fails' || condition.kind === 'unavailable';
   const poll = new Poll(checkOf(condition, until, context, caller), until, context);

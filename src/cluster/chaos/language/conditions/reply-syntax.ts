@@ -1,13 +1,13 @@
 /**
- * The conditions on what clients have received: a reply, the messages of a subscriber, and a value that `let` has stored.
+ * The syntax of the conditions on what clients have received: a reply, the messages of a subscriber, and a value that `let` has stored.
  *
  * @module
  */
 
-import type { ArgumentReader } from './argument-reader.ts';
-import { OPERATORS, type Operator } from './operator.ts';
-import { words } from './quote.ts';
-import { nameIn, printWord, readWord, type Word } from './word.ts';
+import type { ArgumentReader } from '../argument-reader.ts';
+import { OPERATORS, type Operator } from '../operator.ts';
+import { words } from '../quote.ts';
+import { nameIn, printWord, readWord, type Word } from '../word.ts';
 
 const CALL_STATES = ['pending', 'unknown', 'refused', 'error'] as const;
 
