@@ -20,8 +20,8 @@ const EXEMPT = /^src\/(store\/kv\/(commands|old-levels)\/|base\/command-names\.t
 const ALLOWED: readonly (readonly [file: string, names: string, reason: string])[] = [
   ['src/cli/remote/printed-reply.ts', '*', 'how Redis 7 prints the replies of RESP3'],
   ['src/cluster/chaos/language/commands/kv.ts', 'del scan', 'verbs of the chaos language'],
-  ['src/cluster/chaos/script/recorded-lines.ts', 'xautoclaim xclaim xreadgroup', 'words of printed lines'],
-  ['src/cluster/chaos/script/recorded-replies.ts', 'memory object', 'replies about the server'],
+  ['src/cluster/chaos/export/recorded-lines.ts', 'xautoclaim xclaim xreadgroup', 'words of printed lines'],
+  ['src/cluster/chaos/export/recorded-replies.ts', 'memory object', 'replies about the server'],
   ['src/cluster/gateway/batching/segment.ts', 'script select', 'what Redis counts as data'],
   ['src/cluster/gateway/commands/key-specifications.ts', 'get set', 'the option GET of SET'],
   ['src/store/engine/etcd/supported-commands.ts', 'fcall function', 'what the etcd engine lacks'],

@@ -8,9 +8,9 @@ import { type ClientAccess, clientAccess } from '../src/base/config/client-acces
 import type { ClusterConfig } from '../src/base/config/cluster-config.ts';
 import { controlEndpointsOf } from '../src/base/config/cluster-config.ts';
 import { writerIn } from '../src/base/config/users.ts';
+import { tryDraftInThread } from '../src/cluster/chaos/export/draft-thread.ts';
 import type { InterpreterOptions } from '../src/cluster/chaos/language/execution/execution-context.ts';
 import type { OpenWorkload } from '../src/cluster/chaos/language/workload.ts';
-import { tryDraftInThread } from '../src/cluster/chaos/script/draft-thread.ts';
 import { ControlError } from '../src/cluster/common/rpc/control-error.ts';
 import type { ControlPort, OpenControlPort } from '../src/cluster/control/control-port.ts';
 

@@ -15,6 +15,10 @@ import { ControlError } from '../common/rpc/control-error.ts';
 import { HANG_UP, splitTicket } from '../control/awaited-lines.ts';
 import type { ClusterControl } from '../control/cluster-control.ts';
 import type { CommandResult, CommandSource, EndedCall, Sender } from '../control/handle.ts';
+import { checkedRecording, endedDraft } from './export/finish-recording.ts';
+import { recordingOf } from './export/recorded-script.ts';
+import { type CommandRecord, OWN_SESSION, Recorder, recordingText } from './export/recorder.ts';
+import { redisWordsOf } from './export/typed-text.ts';
 import { runWithFaultNotes } from './fault-notes.ts';
 import {
   type Action,
@@ -58,10 +62,6 @@ import {
   splitOwner,
   startOfBeginRequest,
 } from './owner-requests.ts';
-import { checkedRecording, endedDraft } from './script/finish-recording.ts';
-import { recordingOf } from './script/recorded-script.ts';
-import { type CommandRecord, OWN_SESSION, Recorder, recordingText } from './script/recorder.ts';
-import { redisWordsOf } from './script/typed-text.ts';
 
 export type { InterpreterOptions } from './language/execution/execution-context.ts';
 

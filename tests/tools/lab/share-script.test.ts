@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Experiment } from '../../../tools/lab/experiment/experiment.ts';
-import { simulated } from '../../cluster/chaos/script/sessions.ts';
+import { simulated } from '../../cluster/chaos/export/sessions.ts';
 import { play } from './sessions.ts';
 
 const actsOf = (...lines: readonly string[]) => lines.map((line, at) => ({ atMs: 2_000 * (at + 1), line }));

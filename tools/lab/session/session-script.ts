@@ -6,12 +6,12 @@
 
 import type { ClientReply } from '../../../src/base/client/reply.ts';
 import { count } from '../../../src/base/text/count.ts';
+import { type Ending, newestCopyIn, withEnding } from '../../../src/cluster/chaos/export/finish-recording.ts';
+import { recordingOf } from '../../../src/cluster/chaos/export/recorded-script.ts';
 import type { Interpreter } from '../../../src/cluster/chaos/interpreter.ts';
 import { quoteBytes, words } from '../../../src/cluster/chaos/language/quote.ts';
 import type { Draft, Recording } from '../../../src/cluster/chaos/language/session-recording.ts';
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
-import { type Ending, newestCopyIn, withEnding } from '../../../src/cluster/chaos/script/finish-recording.ts';
-import { recordingOf } from '../../../src/cluster/chaos/script/recorded-script.ts';
 import type { CommandResult } from '../../../src/cluster/control/handle.ts';
 import { errorCodeOf, wholeReply } from '../../../src/contract/calls/recorded-reply.ts';
 import { storeReplyOf } from '../../../src/contract/calls/store-reply.ts';

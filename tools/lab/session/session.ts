@@ -6,8 +6,8 @@
  * @module
  */
 
+import { OWN_SESSION } from '../../../src/cluster/chaos/export/recorder.ts';
 import { createInterpreter, type Interpreter } from '../../../src/cluster/chaos/interpreter.ts';
-import { OWN_SESSION } from '../../../src/cluster/chaos/script/recorder.ts';
 import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
 import type { ClusterControl } from '../../../src/cluster/control/cluster-control.ts';
 import type { CommandResult } from '../../../src/cluster/control/handle.ts';

@@ -20,7 +20,7 @@ const CASES: readonly (readonly [line: string, start: number, ...words: string[]
   ['kill l', 5, 'leader'],
   ['kill 0,', 7, '0', '1', '2', 'leader', 'follower', '$old'],
   ['kill 0,$', 7, '$old'],
-  ['edit 0 ', 7, '0', '1', '2', '*', 'leader', 'follower', 'random', '$old'],
+  ['edit 0 ', 7, '0', '1', '2', '*', 'leader', 'follower', 'random', '$old', 'followers'],
   ['edit 0 1 ', 9, '0', '0.5', '1'],
   ['edit 0 1 0.5 ', 13],
   ['clog 0 1 ', 9, 'on', 'off'],
@@ -44,7 +44,7 @@ const CASES: readonly (readonly [line: string, start: number, ...words: string[]
   ['expect li', 7, 'linearizable'],
   ['workload l', 9, 'list-append'],
   ['workload bank,c', 14, 'counter'],
-  ['workload all ', 13, 'stale', 'reads', 'rate', 'clients'],
+  ['workload all ', 13, 'via', 'stale', 'reads', 'rate', 'clients'],
   ['help pau', 5, 'pause'],
   ['nonsense ', 9],
 ];

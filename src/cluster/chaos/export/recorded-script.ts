@@ -81,7 +81,9 @@ function finalChecksIn(lines: readonly DraftLine[]): readonly (readonly number[]
  * and one bound may hold by luck. One comment stands for all such checks of a value.
  */
 function pruned(lines: readonly DraftLine[], all: readonly Written[]): readonly Written[] {
-  const kept = all.map((one, at) => (lines[at]?.isFallback && all[at - 1]?.outcome === 'holds' ? OMITTED : one));
+  const kept = all.map((one, at) =>
+    lines[at]?.isFallback && all[at - 1]?.outcome === 'holds' ? OMITTED : one,
+  );
   const named = new Set<string | undefined>();
   for (const places of finalChecksIn(lines)) {
     const failed = places.find(at => all[at]?.outcome === 'comment');

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { WRITING_SCRIPT_COMMANDS } from '../../../base/command-names.ts';
+import { isCommandWith } from '../../../store/kv/command-facts.ts';
 import type { CommandResult } from '../../control/handle.ts';
 import { type Action, type PlainAction, rowOf, withoutTry } from '../language/command-table.ts';
 import { keyList, quoteBytes } from '../language/quote.ts';
@@ -73,10 +75,19 @@ export function waitsForElection(action: PlainAction): boolean {
     : ['leader-exists', 'converged'].includes(condition.kind);
 }
 
-/** The commands and options that set or remove a TTL. A script may do so too. */
-const CHANGES_TTL = /^(?:[ep]x(?:at)?|p?setex|p?expire(?:at)?|persist|restore|eval|evalsha|fcall)$/i;
-const NAMES_DEADLINE = /^(?:[ep]xat|p?expireat|absttl)$/i;
-const CHANGES_FIELD_TTL = /^h(?:p?expire(?:at)?|setex|getex)$/i;
+/** Says whether the name or an option of a command sets a TTL, and on what. */
+function expiryIn([name = '', ...rest]: readonly string[]): {
+  readonly ofFields: boolean;
+  readonly isAbsolute: boolean;
+} | null {
+  const option = rest.find(arg => /^(?:[ep]x(?:at)?|absttl)$/i.test(arg));
+  const word = (option ?? name).toLowerCase();
+  if (option === undefined && !word.includes('expire') && !word.endsWith('setex')) return null;
+  return {
+    ofFields: rest.some(arg => arg.toLowerCase() === 'fields'),
+    isAbsolute: word.endsWith('at') || word === 'absttl',
+  };
+}
 
 interface Write {
   readonly call: CallReply;
@@ -100,17 +111,20 @@ export function writtenKeysOf(commands: readonly RanCommand[], endMs: number): r
   for (const { call, atMs, database } of writesIn(commands)) {
     if (database !== '0') continue;
     const { args } = call;
-    const has = (word: RegExp): boolean => args.some(arg => word.test(arg));
-    const isTimed = has(CHANGES_TTL) && !CHANGES_FIELD_TTL.test(args[0] ?? '');
+    const expiry = expiryIn(args);
     for (const key of call.written) {
       const earlier = written.get(key);
       written.delete(key);
       written.set(key, {
+        timedForMs: endMs - atMs,
         ...earlier,
         key,
         args,
         ...(call.doubt === BY_CHANCE && { isDrawn: true }),
-        ...(isTimed && { timedForMs: has(NAMES_DEADLINE) ? null : endMs - atMs }),
+        ...(expiry?.ofFields === false && {
+          hadTtl: true,
+          timedForMs: expiry.isAbsolute ? null : endMs - atMs,
+        }),
       });
     }
   }
@@ -120,17 +134,27 @@ export function writtenKeysOf(commands: readonly RanCommand[], endMs: number): r
 /** Says what the final values of the written keys do not cover. */
 export function uncheckedWritesOf(commands: readonly RanCommand[]): readonly string[] {
   const writes = writesIn(commands);
-  const keysOf = (some: readonly Write[]): string => keyList([...new Set(some.flatMap(({ call }) => call.written))]);
-  const named = (name: RegExp) => writes.filter(({ call }) => name.test(call.args[0] ?? ''));
+  const keysOf = (some: readonly Write[]): string =>
+    keyList([...new Set(some.flatMap(({ call }) => call.written))]);
+  const names = writes.flatMap(({ call }) => call.args[0]?.toLowerCase() ?? []);
   const elsewhere = writes.filter(({ call, database }) => database !== '0' && call.written.length > 0);
-  const ofFields = named(CHANGES_FIELD_TTL);
+  const ofFields = writes.filter(({ call }) => call.written.length > 0 && expiryIn(call.args)?.ofFields);
   return [
     ...Map.groupBy(elsewhere, ({ database }) => database)
       .entries()
-      .map(([database, own]) => `No line checks the final values in database ${quoteBytes(database)}: ${keysOf(own)}`),
-    ...(ofFields.length > 0 ? [`No line checks the TTLs of the fields of these keys: ${keysOf(ofFields)}`] : []),
-    ...(named(/^(?:eval|evalsha|fcall)$/i).length > 0 ? ['No line checks a key that a Lua script writes without naming it in KEYS.'] : []),
-    ...(named(/^(?:move|swapdb)$/i).length > 0 ? ['No line checks the keys that MOVE or SWAPDB brings into a database.'] : []),
+      .map(
+        ([database, own]) =>
+          `No line checks the final values in database ${quoteBytes(database)}: ${keysOf(own)}`,
+      ),
+    ...(ofFields.length > 0
+      ? [`No line checks the TTLs of the fields of these keys: ${keysOf(ofFields)}`]
+      : []),
+    ...(names.some(name => WRITING_SCRIPT_COMMANDS.includes(name))
+      ? ['No line checks a key that a Lua script writes without naming it in KEYS.']
+      : []),
+    ...(names.some(name => name !== 'select' && isCommandWith(name, 'crosses-databases'))
+      ? ['No line checks what a command such as MOVE changes in another database.']
+      : []),
   ];
 }
 

@@ -1,7 +1,8 @@
 /** Plays sessions of the terminal UI in the simulator, and exports them. */
+
+import { recordingOf } from '../../../../src/cluster/chaos/export/recorded-script.ts';
 import { createInterpreter } from '../../../../src/cluster/chaos/interpreter.ts';
 import type { Draft, Recording } from '../../../../src/cluster/chaos/language/session-recording.ts';
-import { recordingOf } from '../../../../src/cluster/chaos/script/recorded-script.ts';
 import { runOnCluster, type ScriptOutcome } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { scriptOfText } from '../../../../src/cluster/chaos/script/script-of-text.ts';
 import type { CommandResult } from '../../../../src/cluster/control/handle.ts';

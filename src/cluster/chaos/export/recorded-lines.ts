@@ -17,7 +17,7 @@ import { words } from '../language/quote.ts';
 import type { NodePick } from '../language/selector.ts';
 import type { Draft, DraftLine } from '../language/session-recording.ts';
 import { tokenize } from '../language/tokenizer.ts';
-import { drawnFaultsOf } from './fault-actions.ts';
+import { drawnFaultsOf } from '../script/fault-actions.ts';
 import { namesOfOpenWrites, openWritesOf } from './open-writes.ts';
 import {
   ignoresRoles,
@@ -92,7 +92,9 @@ export const transferLine = (leader: number, { anyMessage }: Pick<Session, 'anyM
 const isSameReign = (one: Situation, other: Situation): boolean =>
   one.leader === other.leader && one.term === other.term;
 
-export function draftOf(recorded: Session): Pick<Draft, 'lines' | 'atFullSpeed' | 'written' | 'openWrites' | 'unchecked' | 'hasChance'> {
+export function draftOf(
+  recorded: Session,
+): Pick<Draft, 'lines' | 'atFullSpeed' | 'written' | 'openWrites' | 'unchecked' | 'hasChance'> {
   const commands = recorded.commands.filter(ran => !isRefusedFault(ran));
   const running = <Moment extends Situation>(situation: Moment): Moment => ({ ...situation, speed: 1 });
   const untimed = commands.flatMap(ran =>

@@ -76,7 +76,10 @@ const withoutKeys = (lines: readonly DraftLine[], { keys }: OtherWrites): readon
 };
 
 /** Without the check of the history, a script would expect a stale reply, and pass. */
-export async function withEnding(draft: Draft, { isViolated, reader, otherWrites, latestFate: fateNow = async () => undefined }: Ending): Promise<Draft> {
+export async function withEnding(
+  draft: Draft,
+  { isViolated, reader, otherWrites, latestFate: fateNow = async () => undefined }: Ending,
+): Promise<Draft> {
   const used = new Set(draft.lines.flatMap(({ keys = [] }) => keys));
   const unrecorded = await otherWrites([...used]);
   const others: OtherWrites = {

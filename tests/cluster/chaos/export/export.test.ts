@@ -237,7 +237,16 @@ test('a refusal in the minority stays an expectation, and a refused fault leaves
 
 test('a lost write must be lost in the same way: its outcome is unknown, and its entry is replaced', async () => {
   const { script } = await exported(
-    typing('transfer 0', 'put a 1', 'isolate 0', 'via 0 set a lost', 'wait until leader is not 0', 'put a 2', 'heal', 'wait until converged'),
+    typing(
+      'transfer 0',
+      'put a 1',
+      'isolate 0',
+      'via 0 set a lost',
+      'wait until leader is not 0',
+      'put a 2',
+      'heal',
+      'wait until converged',
+    ),
   );
   assert.match(script, /^try as writer-1 via 0 set a lost\nexpect reply is unknown\n(?!expect reply)/m);
   assert.match(script, 'expect fate of writer-1 is replaced within 10s');
@@ -249,7 +258,8 @@ test('writes that were open at the same time each get their fate', async () => {
   const { script } = await exported(async ({ type }) => {
     for (const line of ['transfer 0', 'put a 1', 'isolate 0']) await type(line);
     await Promise.all(['via 0 set a x', 'via 0 set b y', 'as ann via 0 set c z'].map(type));
-    for (const line of ['wait until leader is not 0', 'put a 2', 'heal', 'wait until converged']) await type(line);
+    for (const line of ['wait until leader is not 0', 'put a 2', 'heal', 'wait until converged'])
+      await type(line);
   });
   assert.equal(
     script.match(/(?<=^expect fate of )\S+(?= is replaced)/gm),
@@ -269,9 +279,21 @@ test('a TTL has two bounds, which need no pause, and a removed TTL stays removed
 
 test('a script names the writes that it does not check, and checks an infinite score', async () => {
   const { script } = await exported(
-    typing('as ann select 2', 'as ann set far 1', `eval "redis.call('set', 'hidden', '1')" 0`, 'hsetex h ex 100 fields 1 f 1', 'xadd log 1-1 f 1', 'zadd z inf top'),
+    typing(
+      'as ann select 2',
+      'as ann set far 1',
+      `eval "redis.call('set', 'hidden', '1')" 0`,
+      'hsetex h ex 100 fields 1 f 1',
+      'xadd log 1-1 f 1',
+      'zadd z inf top',
+    ),
   );
-  for (const remark of [/database 2: far$/m, /Lua script writes/, /fields of these keys: h$/m, /^# Of log, .* only/m])
+  for (const remark of [
+    /database 2: far$/m,
+    /Lua script writes/,
+    /fields of these keys: h$/m,
+    /^# Of log, .* only/m,
+  ])
     assert.match(script, remark);
   assert.match(script, /^expect reply is top inf$/m);
 });

@@ -8,8 +8,8 @@ import { isWholeReply, itemsOf, type RecordedReply } from '../../../contract/cal
 import { formatNumber } from '../../../store/kv/numbers/double.ts';
 import { SIZE_COMMANDS } from '../../../store/node/status/key-content.ts';
 import { printCondition } from '../language/conditions/condition-table.ts';
-import { keyList, quoteBytes, words } from '../language/quote.ts';
 import { printItems } from '../language/conditions/reply-syntax.ts';
+import { keyList, quoteBytes, words } from '../language/quote.ts';
 import type { DraftLine, WrittenKey } from '../language/session-recording.ts';
 import { valueTest } from './recorded-replies.ts';
 
@@ -65,12 +65,12 @@ function readsOf(type: string, size: number, { args, isDrawn }: WrittenKey): rea
 }
 
 /** Returns the tests of `TTL`. A script may omit the pauses of its session, so the upper bound is near the TTL as it was set. */
-function ttlTests(leftMs: number, { timedForMs }: WrittenKey): readonly string[] {
-  if (leftMs === -1) return timedForMs === undefined ? [] : ['is -1'];
+function ttlTests(leftMs: number, { hadTtl, timedForMs }: WrittenKey): readonly string[] {
+  if (leftMs === -1) return hadTtl ? ['is -1'] : [];
   if (leftMs < MIN_TTL_MS) return [];
   if (timedForMs === null) return ['> 0'];
   const lowMs = (1 - TTL_ROOM.share) * leftMs - TTL_ROOM.ms;
-  const highMs = (1 + TTL_ROOM.share) * (leftMs + (timedForMs ?? 0)) + TTL_ROOM.ms;
+  const highMs = (1 + TTL_ROOM.share) * (leftMs + timedForMs) + TTL_ROOM.ms;
   return [`>= ${Math.floor(lowMs / 1_000)}`, `<= ${Math.ceil(highMs / 1_000)}`];
 }
 

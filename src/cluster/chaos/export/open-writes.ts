@@ -35,7 +35,9 @@ export function namesOfOpenWrites(commands: readonly RanCommand[]): ReadonlyMap<
 
 export function openWritesOf(commands: readonly RanCommand[]): readonly OpenWrite[] {
   const names = namesOfOpenWrites(commands);
-  const writes = commands.filter(({ call }) => call !== null && (call.fate !== undefined || call.written.length > 0));
+  const writes = commands.filter(
+    ({ call }) => call !== null && (call.fate !== undefined || call.written.length > 0),
+  );
   const lastWrites = new Map(writes.map(ran => [clientOf(ran), ran]));
   const checked = new Set(openIn(commands));
   return writes.flatMap(ran => {
@@ -59,5 +61,11 @@ export async function fateLines(
   }
   if (unchecked.length === 0) return lines;
   const keys = keyList([...new Set(unchecked.flatMap(write => write.keys))]);
-  return [...lines, { text: `No line checks the fate of a write with an unknown outcome${keys === '' ? '' : `: ${keys}`}`, role: 'comment' }];
+  return [
+    ...lines,
+    {
+      text: `No line checks the fate of a write with an unknown outcome${keys === '' ? '' : `: ${keys}`}`,
+      role: 'comment',
+    },
+  ];
 }

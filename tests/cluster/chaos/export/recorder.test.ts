@@ -2,6 +2,7 @@
 import '../../../helpers/virtual/clock.ts';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { recordingOf } from '../../../../src/cluster/chaos/export/recorded-script.ts';
 import { createInterpreter, type InterpreterOptions } from '../../../../src/cluster/chaos/interpreter.ts';
 import type {
   Draft,
@@ -9,7 +10,6 @@ import type {
   Recording,
   Trial,
 } from '../../../../src/cluster/chaos/language/session-recording.ts';
-import { recordingOf } from '../../../../src/cluster/chaos/script/recorded-script.ts';
 import { runOnCluster } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { parseScript } from '../../../../src/cluster/chaos/script/script.ts';
 import { activeFaultsOf } from '../../../../src/contract/faults/active-faults.ts';
