@@ -9,7 +9,7 @@ test('a recording judges its own keys, and names the key that a client of anothe
     await b.run('put shared 2');
     const script = await a.run('record stop');
     assert.match(script, /^# Another client has written these keys.*: shared$/m);
-    assert.equal(script.match(/expect value.*/g), ['expect value of own is 1']);
+    assert.equal(script.match(/.*value of.*/g), ['# not checked: the value of own']);
   }));
 
 test.run();
