@@ -61,6 +61,7 @@ import {
   SESSION_REQUEST,
   splitOwner,
   startOfBeginRequest,
+  UNLOGGED_REQUEST,
 } from './owner-requests.ts';
 
 export type { InterpreterOptions } from './language/execution/execution-context.ts';
@@ -70,6 +71,8 @@ export interface Interpreter {
   readonly recorder: Pick<Recorder, 'openSession' | 'session' | 'begin' | 'claim' | 'otherWrites'>;
   /** Runs one line. Never rejects: syntax errors and errors of the cluster are returned as results. */
   execute(line: string, sender?: Sender): Promise<CommandResult>;
+  /** Returns what `execute` answers to a line of the library with a syntax error; null: the line has none. */
+  mistakeIn(line: string): CommandResult | null;
   /** Stops everything that runs in the background, such as a workload. */
   close(): Promise<void>;
 }
@@ -78,6 +81,19 @@ export const createInterpreter = (control: ClusterControl, options: InterpreterO
   new LineInterpreter(control, options);
 
 const DONE: CommandResult = { kind: 'done', text: '' };
+
+const invalidOf = ({ message }: CommandSyntaxError): CommandResult => ({
+  kind: 'invalid',
+  text: `Invalid operation: ${message}`,
+  reason: message,
+});
+
+/** @throws CommandSyntaxError */
+function parseIn(context: ExecutionContext, line: string, isLiteral: boolean): Action | null {
+  const { control, names, anyMessage } = context;
+  const members = () => membersOf(context);
+  return parse(line, { nodes: control.matrix().length, members, names, anyMessage, isLiteral });
+}
 
 /** Where a line comes from. */
 interface Origin {
@@ -214,14 +230,26 @@ class LineInterpreter implements Interpreter {
       }
       const caller = this.#callerOf(origin, line, remote?.sender.isClientOld);
       caller.ends.push(...ends);
+      if (line.startsWith(UNLOGGED_REQUEST) && origin.owner.kind === 'local' && origin.source === 'script') {
+        const action = parseIn(caller.context, line.slice(UNLOGGED_REQUEST.length), false);
+        return action === null ? DONE : await this.#withLease(action, caller);
+      }
       const start = startOfBeginRequest(line);
       if (start !== null) return beginScript(start, caller);
       const call = callOfReplyRequest(line);
       return await (call === null ? this.#execute(line, caller) : replyOf(call, caller));
     } catch (error) {
-      if (error instanceof CommandSyntaxError)
-        return { kind: 'invalid', text: `Invalid operation: ${error.message}`, reason: error.message };
-      return failureOf(error);
+      return error instanceof CommandSyntaxError ? invalidOf(error) : failureOf(error);
+    }
+  }
+
+  mistakeIn(line: string): CommandResult | null {
+    try {
+      parseIn(this.#context, line, true);
+      return null;
+    } catch (error) {
+      if (error instanceof CommandSyntaxError) return invalidOf(error);
+      throw error;
     }
   }
 
@@ -297,14 +325,13 @@ class LineInterpreter implements Interpreter {
 
   /** @throws CommandSyntaxError */
   async #execute(line: string, caller: LineCaller): Promise<CommandResult> {
-    const { control, names, anyMessage } = caller.context;
+    const { control, names } = caller.context;
     const { source, owner } = caller.origin;
     if (control.noLinks !== undefined && damagesLinks(line))
       return { kind: 'failed', text: control.noLinks, code: 'unsupported' };
     // Programs pass their users' data through the library and CHAOS.
     const isLiteral = caller.role === 'operator' && owner.name === '';
-    const members = () => membersOf(caller.context);
-    const action = parse(line, { nodes: control.matrix().length, members, names, anyMessage, isLiteral });
+    const action = parseIn(caller.context, line, isLiteral);
     if (action === null) return DONE;
     const isData = isLiteral && rowOf(withoutTry(action)).group === 'KV';
     const onNames = isData || !line.includes('$') ? null : remarkOnNames(wordsOf(line), action, names);

@@ -4,7 +4,7 @@
  * @module
  */
 import { writeAlone } from './moves.ts';
-import { leaderOf, membersOf, raftOf, type Scene } from './stage.ts';
+import { followersOf, leaderOf, membersOf, raftOf, type Scene } from './stage.ts';
 
 /** A small screen has room for three calls: two lost writes, and the one that replaces them. */
 const NUMBERS = [1, 2];
@@ -58,7 +58,7 @@ export const REPLICATION: Scene = {
         entry: () => ({ node: old, index: end + 1 }),
         caption: () =>
           `Next, n${old} is cut off from all other nodes${behind === null ? '' : `, and so is n${behind}`}. A leader that hears from no majority ` +
-          'steps down: it stops leading. The majority elects a new leader, and a client writes there.',
+          'steps down: it stops leading. The majority elects a new leader, and a client writes there. Then another node takes over.',
         result: () =>
           `n${next} leads, and has committed other entries at the same indexes. The clients of n${old} got no OK: their outcome is unknown.`,
         act: async () => {
@@ -66,7 +66,11 @@ export const REPLICATION: Scene = {
           await stage.allowElections();
           next = await stage.successorOf(old);
           await stage.givenUpBy(old, 'tour:log');
-          await stage.run('put tour:log kept', 'wait 400ms');
+          await stage.run('put tour:log kept');
+          // A leader first offers what follows its log at its election. That fits the old log, unless a later leader makes the offer.
+          const heir = followersOf(await stage.status()).find(node => node !== old && node !== behind);
+          await stage.run(`try transfer ${heir}`, 'wait 400ms');
+          next = await stage.successorOf(old);
         },
       },
       {
@@ -82,7 +86,7 @@ export const REPLICATION: Scene = {
         },
         entry: () => ({ node: old, index: end + 1 }),
         caption: () =>
-          `Next, the network heals. n${next} finds the last entry that it shares with each follower. The follower deletes its entries ` +
+          `Next, the network heals. If a follower rejects its offer, n${next} goes back to the last entry that both share. The follower deletes its entries ` +
           'after that one, and receives those of the leader (Raft paper, §5.3).',
         result: () => `n${old} has replaced both “lost” entries with those of n${next}.`,
         act: async () => {

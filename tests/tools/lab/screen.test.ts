@@ -7,6 +7,7 @@ import type { Page } from 'playwright-core';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ALL_CHAPTERS } from '../../../tools/lab/essay/chapters.ts';
+import { EXERCISES } from '../../../tools/lab/exercises/exercises.ts';
 import { codeOf } from '../../../tools/lab/experiment/link.ts';
 import { inLongForm } from '../../helpers/long-form.ts';
 import { skipFile } from '../../helpers/skip-file.ts';
@@ -290,6 +291,54 @@ inLongForm(test)('an embedded scene or chapter does not scroll its host page', a
     await page.close();
     rmSync(folder, { recursive: true });
   }
+});
+
+async function type(page: Page, line: string): Promise<void> {
+  await page.fill('#line', line);
+  await page.press('#line', 'Enter');
+  await atRest(page);
+}
+
+const heightOf = async (page: Page, selector: string): Promise<number> =>
+  (await page.locator(selector).boundingBox())?.height ?? 0;
+
+test('the card of a rule leaves room for the events, and a reply for the card of a node', async () => {
+  const page = await browser.page('#rule=commit-without-quorum&lab=412&on');
+  await page.setViewportSize({ width: 1_280, height: 800 });
+  await atRest(page);
+  await type(page, 'heal');
+  await page.click('#next-message');
+  await atRest(page);
+  assert.ok((await heightOf(page, '#story')) >= 125);
+  await page.setViewportSize({ width: 390, height: 760 });
+  await page.locator('#ring .disc').nth(1).click({ force: true });
+  await type(page, 'n1> BLPOP jobs 0');
+  await type(page, 'n1> GET price');
+  assert.match(await page.innerText('#reply'), 'waits behind BLPOP');
+  assert.ok((await heightOf(page, '#panel')) >= (await heightOf(page, '#inspector')));
+  assert.is(await page.getAttribute('#play', 'title'), 'Play');
+  await page.click('#play');
+  assert.is(await page.getAttribute('#play', 'title'), 'Pause');
+  await page.close();
+});
+
+test('after a step back, a typo keeps the timeline, and the link of an exercise opens that moment', async () => {
+  const page = await browser.page(
+    `#exercise=${EXERCISES[1]?.name}&lab=1500&move=700+isolate+0&move=900+timeout+1`,
+  );
+  await atRest(page);
+  for (const _ of [1, 2]) await page.click('#back-election');
+  await atRest(page);
+  const placeOf = (tab: Page) => tab.evaluate('JSON.stringify(lab.moment())');
+  const [place, lanes] = [await placeOf(page), await page.innerHTML('#lanes')];
+  await type(page, 'kil 2');
+  assert.equal([await placeOf(page), await page.innerHTML('#lanes')], [place, lanes]);
+  await page.click('#share');
+  const link = await page.inputValue('dialog textarea');
+  const reader = await browser.page(new URL(link).hash);
+  await atRest(reader);
+  assert.is(await placeOf(reader), place);
+  await Promise.all([page.close(), reader.close()]);
 });
 
 test('the editor keeps the program over a reload', async () => {

@@ -7,9 +7,13 @@ export type Shown = StageReply & { readonly kind: 'frame' };
 
 export class Tab {
   readonly frames: Shown[] = [];
+  /** The replies to lines, and what steps have told. */
+  readonly texts: string[] = [];
   readonly #stage = new Stage(answer => {
     if (answer.kind === 'failed') this.#failure = answer.message;
     if (answer.kind === 'frame') this.frames.push(answer);
+    if (answer.kind === 'said') this.texts.push(answer.reply.text);
+    if (answer.kind === 'told') this.texts.push(answer.text);
   }, nextRound);
   #failure: string | null = null;
 

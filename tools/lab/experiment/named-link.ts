@@ -19,8 +19,13 @@ export type NamedLink =
   | { readonly kind: 'scene'; readonly name: string }
   /** A rule, or a chapter without one. */
   | { readonly kind: 'rule'; readonly name: string; readonly moment: SceneMoment | null }
-  /** The link has only the moves. Whoever opens it lets the lab judge them again. */
-  | { readonly kind: 'exercise'; readonly name: string; readonly acts: readonly Act[] };
+  /** The link has no verdict: the lab judges the moves again. Without `atMs`, it opens after the last move. */
+  | {
+      readonly kind: 'exercise';
+      readonly name: string;
+      readonly acts: readonly Act[];
+      readonly atMs?: number;
+    };
 
 export function chapterLink(
   { name, rule }: { readonly name: string; readonly rule?: unknown },
@@ -40,9 +45,10 @@ function checksumOf(moves: readonly string[]): string {
 }
 
 /** The checksum precedes the moves, so that a link that is cut between two moves still has it. */
-export function exerciseLink(name: string, acts: readonly Act[] = []): string {
+export function exerciseLink(name: string, acts: readonly Act[] = [], momentMs?: number): string {
   const moves = acts.map(({ atMs, line }) => `${atMs} ${line}`);
   const fields = new URLSearchParams({ exercise: name });
+  if (momentMs !== undefined) fields.append('lab', String(momentMs));
   if (moves.length > 0) fields.append('sum', checksumOf(moves));
   for (const move of moves) fields.append('move', move);
   // `repairedLink` would remove punctuation at the end of the last move.
@@ -91,14 +97,12 @@ export function namedLinkOf(code: string): NamedLink | null {
   if (isCut || code.endsWith('&')) throw new LinkError(DAMAGED);
   const scene = fields.get('scene');
   if (scene !== null) return { kind: 'scene', name: scene };
+  const atMs = Number(fields.get('lab') ?? Number.NaN);
+  const hasMoment = atMs >= 0 && atMs <= 3_600_000;
   const exercise = fields.get('exercise');
-  if (exercise !== null) return { kind: 'exercise', name: exercise, acts: movesIn(fields) };
+  if (exercise !== null)
+    return { kind: 'exercise', name: exercise, acts: movesIn(fields), ...(hasMoment && { atMs }) };
   const name = fields.get('rule') ?? fields.get('chapter');
   if (name === null) return null;
-  const atMs = Number(fields.get('lab') ?? Number.NaN);
-  return {
-    kind: 'rule',
-    name,
-    moment: atMs >= 0 && atMs <= 3_600_000 ? { atMs, isRuleOn: fields.has('on') } : null,
-  };
+  return { kind: 'rule', name, moment: hasMoment ? { atMs, isRuleOn: fields.has('on') } : null };
 }

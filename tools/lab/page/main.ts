@@ -97,7 +97,7 @@ async function shareMoment(): Promise<void> {
   if (frame === null) return;
   const exercise = exerciseOf(experiment);
   if (exercise !== undefined) {
-    shareSolution(exercise, experiment.acts);
+    shareSolution(exercise, experiment.acts, frame.view.atMs);
     return;
   }
   const origin = { version: VERSION, fingerprint: frame.fingerprint };

@@ -207,14 +207,19 @@ export class Opener {
   }
 
   /** @throws RangeError */
-  #openSolution({ name, acts }: NamedLink & { readonly kind: 'exercise' }): void {
+  #openSolution({ name, acts, atMs }: NamedLink & { readonly kind: 'exercise' }): void {
     const exercise = exerciseNamed(name);
     if (exercise === undefined)
       throw new InvalidValue(
         `there is no exercise ${name}, so the link may be damaged; the exercises are ${EXERCISES.map(known => known.name).join(', ')}`,
       );
     const last = acts.at(-1);
-    this.openExercise(exercise, acts, last === undefined ? EXERCISE_BEGIN_MS : last.atMs + AFTER_MOVES_MS);
+    this.openExercise(
+      exercise,
+      acts,
+      atMs ?? (last === undefined ? EXERCISE_BEGIN_MS : last.atMs + AFTER_MOVES_MS),
+    );
+    if (atMs !== undefined) this.#control.play(false);
   }
 
   #openEssay(chapter: string | null): void {

@@ -18,6 +18,8 @@ const USUAL_SPEED = 3;
 /** Up to this speed, the labels of messages in transit are readable. */
 const READABLE_SPEED = 0.1;
 
+const TIME_IS_PAUSED = 'Time is paused. A command that needs other nodes is answered when you press Play.';
+
 export interface RunEvents {
   /** Gets every answer of the simulation, after the screen. */
   readonly onAnswer: (answer: StageReply) => void;
@@ -131,6 +133,7 @@ export class RunControl {
 
   step(to: Landmark | 'card'): void {
     this.play(false);
+    this.screen.showHint('');
     this.screen.showStop(null);
     this.ask({ kind: 'step', to });
   }
@@ -147,24 +150,15 @@ export class RunControl {
   }
 
   act(...lines: readonly string[]): void {
-    this.#branch();
+    this.#awaited = null;
     for (const line of lines) this.ask({ kind: 'act', line });
   }
 
   /** Runs a line of the command line. A Redis command goes to the selected node, if that node is running. */
   type(line: string): void {
     const { node } = this.selection;
-    this.#branch();
-    this.ask({ kind: 'act', line, ...(node === null ? {} : { node }) });
-    if (!this.#simulation.isPlaying)
-      this.screen.showHint(
-        'Time is paused. A command that needs other nodes is answered when you press Play.',
-      );
-  }
-
-  #branch(): void {
     this.#awaited = null;
-    if (this.#frame !== null) this.screen.branch(this.#frame.view.atMs);
+    this.ask({ kind: 'act', line, ...(node === null ? {} : { node }) });
   }
 
   /** Must be called for every animation frame. */
@@ -184,7 +178,10 @@ export class RunControl {
   #receive(answer: StageReply): void {
     if (answer.kind === 'frame') this.#receiveFrame(answer);
     else if (answer.kind === 'said') this.#receiveReply(answer);
-    else if (answer.kind === 'explained') this.selection.explain(answer.title, answer.lines);
+    else if (answer.kind === 'branched') {
+      this.screen.branch(answer.atMs);
+      this.screen.showHint(answer.isWaiting && !this.isPlaying ? TIME_IS_PAUSED : '');
+    } else if (answer.kind === 'explained') this.selection.explain(answer.title, answer.lines);
     else if (answer.kind === 'told') {
       this.screen.showHint(answer.text);
       say(answer.text);

@@ -80,6 +80,9 @@ export class Screen {
     this.#messageLayer.add(frame.flights);
     this.#messageLayer.drop(frame.dropped);
     this.#eventList.add(frame.lines);
+    // A card may hide the list of events.
+    const held = frame.lines.findLast(({ kind, atMs }) => kind === 'held' && atMs === view.atMs);
+    if (held !== undefined) this.showReply(held);
     this.lanes.show(view.atMs, view.places, frame.lanes, acts);
     const told = this.scene.show(frame.card);
     showVerdict(frame);

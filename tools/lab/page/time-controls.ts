@@ -55,7 +55,7 @@ export class TimeControls {
 
   showPlaying(isPlaying: boolean): void {
     byId('play').classList.toggle('playing', isPlaying);
-    byId('play').setAttribute('aria-label', isPlaying ? 'Pause' : 'Play');
+    for (const name of ['aria-label', 'title']) byId('play').setAttribute(name, isPlaying ? 'Pause' : 'Play');
   }
 
   /** @param place position in the list of speeds. A position outside of the list means the nearest speed. */

@@ -6,6 +6,7 @@
 import { type PlainAction, rowOf, withoutTry } from '../../../src/cluster/chaos/language/command-table.ts';
 import type { CommandGroup } from '../../../src/cluster/chaos/language/commands/command-row.ts';
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
 
 const FAULT_GROUPS: readonly CommandGroup[] = ['matrix', 'links', 'shapes', 'nodes'];
 
@@ -19,6 +20,24 @@ export function droppedMessage(line: string): number | null {
 export function actionOf(line: string): PlainAction | null {
   const action = parseQuietly(line);
   return action === null ? null : withoutTry(action);
+}
+
+const QUESTIONS: readonly PlainAction['kind'][] = [
+  'help',
+  'status',
+  'show-matrix',
+  'show-speed',
+  'show-clients',
+];
+
+/** Whether a line that was answered at once has left the cluster as it was: it has failed, or has only asked something. */
+export function isWithoutEffect(line: string, result: CommandResult): boolean {
+  const action = actionOf(line);
+  return (
+    result.kind !== 'done' ||
+    result.hasFailed === true ||
+    (action !== null && QUESTIONS.includes(action.kind))
+  );
 }
 
 const isFault = (action: PlainAction): boolean =>

@@ -27,6 +27,7 @@ import type { LoggedFlight } from './logs/flight-log.ts';
 import { roleOf } from './logs/lane-log.ts';
 import type { LoadCall } from './logs/load-log.ts';
 import type { SessionViolation } from './plan-runner.ts';
+import type { HeldCall } from './redis-console.ts';
 import type { SceneCard } from './scene-play.ts';
 import type { ScriptEnd } from './script-play.ts';
 import type { LabSession, Remark } from './session.ts';
@@ -423,6 +424,8 @@ function remarkLine(remark: Remark): Line {
   switch (remark.kind) {
     case 'reply':
       return { atMs, ...replyLine(remark) };
+    case 'held':
+      return { atMs, kind: 'held', node: null, text: heldText(remark) };
     case 'script': {
       const text = [remark.heading, ...remark.lines].join(' ');
       return { atMs, kind: remark.verdict === 'PASS' ? 'leader' : 'alarm', node: null, text };
@@ -434,6 +437,12 @@ function remarkLine(remark: Remark): Line {
       return { atMs, kind: 'resent', node, text };
     }
   }
+}
+
+function heldText({ node, command, by, blocker }: HeldCall): string {
+  return by === 'pause'
+    ? `${command} waits, because n${node} is paused. Type resume ${node} to get the reply.`
+    : `${command} waits behind ${blocker} at n${node}. Use another node: n${node === 0 ? 1 : 0}> COMMAND`;
 }
 
 export function replyLine({ line, result }: Pick<Remark & { kind: 'reply' }, 'line' | 'result'>) {

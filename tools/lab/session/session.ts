@@ -36,7 +36,7 @@ import { FlightLog } from './logs/flight-log.ts';
 import { LaneLog } from './logs/lane-log.ts';
 import { LoadLog } from './logs/load-log.ts';
 import { PlanRunner, type SessionViolation } from './plan-runner.ts';
-import { RedisConsole } from './redis-console.ts';
+import { type HeldCall, RedisConsole } from './redis-console.ts';
 import { redisLineOf } from './redis-line.ts';
 import { mustBeRead, playScene, type Scene, type SceneCard, sceneOf } from './scene-play.ts';
 import { readScriptText } from './script-file.ts';
@@ -58,6 +58,7 @@ const TIME_PARTS = 10;
 export type Remark = { readonly atMs: number } & (
   | { readonly kind: 'reply'; readonly line: string; readonly result: CommandResult }
   | ({ readonly kind: 'resent' } & ResentWrite)
+  | ({ readonly kind: 'held' } & HeldCall)
   | ({ readonly kind: 'script' } & ScriptEnd)
 );
 
@@ -323,13 +324,15 @@ export class LabSession {
   /** Runs events up to a time. Stops early when `isEnough`, which is called after each event, returns true. */
   runUntil(untilMs: number, isEnough: () => boolean = () => false): Promise<void> {
     return this.#runner.runUntil(untilMs, () => {
-      this.#noteRoles();
+      this.#noteState();
       return isEnough();
     });
   }
 
-  #noteRoles(): void {
+  #noteState(): void {
     this.lanes.note(this.nowMs, this.machine.group.nodes, this.#terms);
+    for (const held of this.#console.newlyHeld())
+      this.remarks.push({ kind: 'held', atMs: this.nowMs, ...held });
   }
 
   /** Repeats recorded actions up to a time, and stops there. */
@@ -344,21 +347,26 @@ export class LabSession {
       if (isEnough?.() === true) return;
       void this.#execute(act);
       await this.time.settle();
-      this.#noteRoles();
+      this.#noteState();
     }
     await this.runUntil(untilMs, isEnough);
   }
 
-  /** Executes a command now, unless an exercise does not allow it. The reply may need time to pass: for example, a write must first be acknowledged. */
+  /**
+   * Executes a command now, unless it has a syntax error or an exercise does not allow it. The reply may need time to pass: for example, a write
+   * must first be acknowledged.
+   */
   act(typed: string): Promise<{ readonly answer: Promise<CommandResult> }> {
     const line = this.referee === null ? typed : asMove(typed);
     return this.time.within(async () => {
       const parts = Math.round(this.nowMs * TIME_PARTS);
       const atMs = (parts / TIME_PARTS < this.nowMs ? parts + 1 : parts) / TIME_PARTS;
+      const refused = this.#refused({ atMs, line }) ?? this.#mistaken(line);
+      if (refused !== null) return { answer: refused };
       await this.runUntil(atMs);
-      const answer = this.#refused({ atMs, line }) ?? this.#execute({ atMs, line });
+      const answer = this.#execute({ atMs, line });
       await this.time.settle();
-      this.#noteRoles();
+      this.#noteState();
       return { answer };
     });
   }
@@ -366,6 +374,12 @@ export class LabSession {
   #refused(act: Act): Promise<CommandResult> | null {
     const text = this.referee?.refusalOf(act, this.machine.runtime.roster.size) ?? null;
     return text === null ? null : Promise.resolve({ kind: 'invalid', text });
+  }
+
+  #mistaken(line: string): Promise<CommandResult> | null {
+    const isOwn = redisLineOf(line) !== null || droppedMessage(line) !== null;
+    const mistake = isOwn ? null : this.#interpreter.mistakeIn(line);
+    return mistake && Promise.resolve(mistake);
   }
 
   #execute(given: Act): Promise<CommandResult> {

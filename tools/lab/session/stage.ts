@@ -8,6 +8,7 @@ import { isBug } from '../../../src/base/text/bug.ts';
 import { messageOf } from '../../../src/base/text/errors.ts';
 import { InvalidValue } from '../../../src/base/text/invalid-value.ts';
 import { type Completion, complete } from '../../../src/cluster/chaos/language/complete.ts';
+import type { CommandResult } from '../../../src/cluster/control/handle.ts';
 import { SCENES } from '../../../src/explain/tour/scenes.ts';
 import type { NextRound } from '../../../src/sim/machine/virtual-time.ts';
 import { MUTANTS } from '../../../src/sim/mutants/mutants.ts';
@@ -16,7 +17,7 @@ import { exerciseOf } from '../exercises/exercises.ts';
 import { type Act, type Experiment, isDirected } from '../experiment/experiment.ts';
 import { KNOWN_SEEDS } from '../rules/known-seeds.ts';
 import { experimentWithMutant } from '../rules/mutant-experiment.ts';
-import { isLoggedFault } from './act-kinds.ts';
+import { isLoggedFault, isWithoutEffect } from './act-kinds.ts';
 import { type Checked, checkText } from './check-text.ts';
 import { explainFlight, explainOne } from './explain.ts';
 import { type LabView, type Line, Projector, replyLine, type Stop } from './lab-view.ts';
@@ -92,6 +93,8 @@ export type StageReply =
       /** False for a fault that has worked, because the picture shows it. */
       readonly isShown: boolean;
     }
+  /** An action has ended the recorded future. `isWaiting`: its reply needs time to pass. */
+  | { readonly kind: 'branched'; readonly atMs: number; readonly isWaiting: boolean }
   | { readonly kind: 'script'; readonly shared: SharedScript }
   | { readonly kind: 'script-read'; readonly text: string; readonly mistakes: string | null }
   | { readonly kind: 'film'; readonly chapter: string; readonly on: Playback; readonly off: Playback | null }
@@ -140,6 +143,13 @@ function mistakesIn(script: string): string | null {
   } catch (error) {
     return failureText(error);
   }
+}
+
+/** A moment of the open run, with the recorded actions after it. */
+interface Bookmark {
+  readonly experiment: Experiment;
+  readonly atMs: number;
+  readonly shown: readonly Stop['kind'][];
 }
 
 export class Stage {
@@ -339,32 +349,63 @@ export class Stage {
       await this.#forth(atMs);
       return;
     }
-    const acts = [...session.experiment.acts, ...this.#future];
-    await this.#play({ ...session.experiment, acts }, Math.max(0, atMs), this.#passedOver, showsProgress);
+    await this.#play(this.#here().experiment, Math.max(0, atMs), this.#passedOver, showsProgress);
   }
 
   async #run(untilMs: number, isEnough: () => boolean = () => false): Promise<void> {
-    const session = this.#open;
-    const until = (): boolean => this.#newStop() !== null || isEnough();
-    await this.#replay(untilMs, until);
-    // Runs the remaining events of the same moment. A later replay up to this time would run them as well.
-    await this.#replay(session.nowMs);
+    await this.#runUnseen(untilMs, isEnough);
     this.#show(false, 1);
+  }
+
+  async #runUnseen(untilMs: number, isEnough: () => boolean): Promise<void> {
+    await this.#replay(untilMs, () => this.#newStop() !== null || isEnough());
+    // Runs the remaining events of the same moment. A later replay up to this time would run them as well.
+    await this.#replay(this.#open.nowMs);
   }
 
   async #step(to: 'message' | 'election' | 'card'): Promise<void> {
     const session = this.#open;
     const limitMs = session.nowMs + STEP_LIMIT_MS;
     if (to === 'message') {
-      session.flights.waitForNext(session.nowMs);
-      await this.#run(limitMs, () => session.flights.hasArrived(session.nowMs));
-      const last = session.flights.lastArrival(session.nowMs);
-      if (last !== null) this.#post({ kind: 'told', text: explainFlight(session, last).lines[0] ?? '' });
+      await this.#stepToMessage(limitMs);
       return;
     }
     // `#run` already stops at every card.
     const { leaders } = session;
     await this.#run(limitMs, () => to === 'election' && session.leaders > leaders);
+    if (to === 'election' && session.nowMs >= limitMs)
+      this.#post({ kind: 'told', text: `No node has won an election in ${STEP_LIMIT_MS / 1_000} s.` });
+  }
+
+  async #stepToMessage(limitMs: number): Promise<void> {
+    const session = this.#open;
+    const { flights } = session;
+    const start = this.#here();
+    flights.waitForNext(session.nowMs);
+    await this.#runUnseen(limitMs, () => flights.hasArrived(session.nowMs));
+    const hasArrived = flights.hasArrived(session.nowMs);
+    if (!hasArrived && session.nowMs >= limitMs) {
+      await this.#returnTo(start);
+      const text = `Apart from heartbeats, no message arrives in the next ${STEP_LIMIT_MS / 1_000} s. Make a move, or press Play.`;
+      this.#post({ kind: 'told', text });
+      return;
+    }
+    this.#show(false, 1);
+    const last = hasArrived ? flights.lastArrival(session.nowMs) : null;
+    if (last !== null) this.#post({ kind: 'told', text: explainFlight(session, last).lines[0] ?? '' });
+  }
+
+  #here(): Bookmark {
+    const { experiment, nowMs } = this.#open;
+    const acts = [...experiment.acts, ...this.#future];
+    return { experiment: { ...experiment, acts }, atMs: nowMs, shown: [...this.#shown] };
+  }
+
+  /** Undoes all that has happened since the bookmark. The stops that the user has seen do not come again. */
+  async #returnTo({ experiment, atMs, shown }: Bookmark): Promise<void> {
+    const passedOver = this.#passedOver;
+    await this.#play(experiment, atMs, shown, false);
+    this.#passedOver = passedOver;
   }
 
   /** Returns the time of the last message arrival or election before the current moment. */
@@ -382,17 +423,31 @@ export class Stage {
 
   async #act(line: string): Promise<void> {
     const session = this.#open;
-    // A new action changes the course of the run, so the recorded later actions are discarded.
-    this.#future = [];
+    const start = this.#here();
+    const future = this.#future;
     const before = session.actCount;
     const { answer } = await session.act(line);
-    const isListed = session.actCount > before;
-    void answer.then(result => {
+    const say = (result: CommandResult, isListed: boolean): void => {
       const isShown = result.kind !== 'done' || !isLoggedFault(line);
       this.#post({ kind: 'said', reply: replyLine({ line, result }), isListed, isShown });
-    });
+    };
+    if (session.actCount === before) {
+      say(await answer, false);
+      this.#show(false, 1);
+      return;
+    }
+    // A new action changes the course of the run, so the recorded later actions are discarded.
+    this.#future = [];
     // Runs the events that the action causes at once. The replay of a link to this moment runs them as well.
     await this.#replay(session.nowMs);
+    const result = await Promise.race([answer, Promise.resolve(null)]);
+    if (future.length > 0 && result !== null && isWithoutEffect(line, result)) {
+      await this.#returnTo(start);
+      say(result, false);
+      return;
+    }
+    this.#post({ kind: 'branched', atMs: start.atMs, isWaiting: result === null });
+    void answer.then(late => say(late, true));
     this.#show(false, 1);
   }
 

@@ -37,14 +37,15 @@ export function shareChapter(chapter: Chapter): void {
   );
 }
 
-export function shareSolution({ name }: Exercise, acts: readonly Act[]): void {
-  const code = exerciseLink(name, acts);
+/** @param atMs the moment at which the link opens; default: after the last move */
+export function shareSolution({ name }: Exercise, acts: readonly Act[], atMs?: number): void {
+  const code = exerciseLink(name, acts, atMs);
   setAddress(code);
   window.show(
     html(
       'p',
       {},
-      'This link has your moves. Whoever opens it sees them played and checked again. The part from # on works with any copy of the lab.',
+      `This link has your moves. Whoever opens it sees them played and checked again${atMs === undefined ? '' : ', up to this moment'}. The part from # on works with any copy of the lab.`,
     ),
     copied('Link', addressOf(code, false)),
   );

@@ -62,6 +62,11 @@ export class Lesson {
                   ),
                 ]),
           ];
+    const texts = [
+      ...line('The rule', rule?.rule ?? (chapter?.rule && plainText(chapter.rule.text))),
+      ...line('Why it is there', rule?.why),
+      ...line('Source', other?.source),
+    ];
     byId('lesson').replaceChildren(
       html(
         'h2',
@@ -73,9 +78,10 @@ export class Lesson {
       this.#caption,
       this.#timers,
       html('div', { class: 'buttons' }, ...buttons),
-      ...line('The rule', rule?.rule ?? (chapter?.rule && plainText(chapter.rule.text))),
-      ...line('Why it is there', rule?.why),
-      ...line('Source', other?.source),
+      // The reader of a figure has read the rule, and needs the room for the events.
+      ...(chapter?.rule === undefined
+        ? texts
+        : [html('details', {}, html('summary', {}, 'About this rule'), ...texts)]),
     );
   }
 
