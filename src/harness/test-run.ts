@@ -19,7 +19,7 @@ import { type ConversationCounts, countEndings, doubtAboutEndings } from './conv
 import { isConversation } from './conversations/history-lines.ts';
 import { Deadline, unlessAborted } from './deadline.ts';
 import type { GuaranteeVerdict } from './guarantees/guarantees.ts';
-import { brokenIn } from './guarantees/verdict-text.ts';
+import { brokenIn, lostText } from './guarantees/verdict-text.ts';
 import type { Judgement } from './judge.ts';
 import { deleteKeys, type LeftKeys } from './load/clean-up.ts';
 import { TRIES_OF_A_READ } from './load/final-reads.ts';
@@ -467,9 +467,9 @@ export class TestRun {
       reasons.push(
         check.violations.every(isConversation)
           ? 'the store sent a wrong reply'
-          : `the history is ${check.verdict}`,
+          : 'the history is not linearizable',
       );
-    if (lost.length > 0) reasons.push(`${lost.length} acknowledged writes are lost`);
+    if (lost.length > 0) reasons.push(lostText(lost.length));
     const broken = brokenIn(guarantees);
     if (broken.length > 0) reasons.push(`broken: ${broken.join(', ')}`);
     const userFaults = this.#userFaults?.periods ?? [];

@@ -96,7 +96,7 @@ test('a script becomes a page with its comments and its verdict', () => {
   assert.match(html, '1 expectation held');
   const notes = filmIn(html).moments.flatMap(([, , told = []]) => told);
   const captions = notes.filter(([kind]) => kind === 'caption').map(([, , text]) => text);
-  assert.equal(captions, ['it is written']);
+  assert.equal(captions, ['it is written', ''], 'a comment beside a command ends with it');
   assert.not.ok(
     notes.some(([, , text]) => text === 'stopped'),
     'the end of the program is none of its story',

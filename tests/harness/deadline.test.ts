@@ -193,7 +193,7 @@ test('after Ctrl-C has ended only the load, the test takes its time to find lost
     };
     const signals = { signal: interrupt.signal, stopSignal: new AbortController().signal };
     const result = await runVirtualTest(store, SEQUENTIAL, { ...signals, onLoadEnd, durationMs: 60_000 });
-    assert.match(verdictLine(result), /^FAIL: .*writes are lost/);
+    assert.match(verdictLine(result), /^FAIL: .*write(s are| is) lost/);
     assert.equal([result.leftKeys, await store.ask('DBSIZE')], [undefined, 0]);
   }));
 

@@ -21,6 +21,27 @@ export function isolateWords<Part>(
   return text.split(WORD).map(part => (RIGHT_TO_LEFT.test(part) ? isolated(part) : plain(part)));
 }
 
+/** Words that run from right to left, with the spaces, signs and numbers between them. */
+const PHRASE = new RegExp(
+  String.raw`(${RIGHT_TO_LEFT.source}(?:[\P{L}${RIGHT_TO_LEFT.source}]*${RIGHT_TO_LEFT.source})?\p{M}*)`,
+  'v',
+);
+
+/**
+ * Splits a sentence that runs from left to right, so that the caller can isolate each phrase of the other direction. Without that, a browser moves a
+ * number that follows the phrase in front of it.
+ */
+export function isolatePhrases<Part>(
+  sentence: string,
+  plain: (text: string) => Part,
+  isolated: (phrase: string) => Part,
+): Part[] {
+  const direction = directionOf(sentence);
+  const first = direction === 'auto' ? (/\p{L}/u.exec(sentence)?.[0] ?? '') : '';
+  if (direction === 'rtl' || RIGHT_TO_LEFT.test(first)) return [plain(sentence)];
+  return sentence.split(PHRASE).map((part, at) => (at % 2 === 1 ? isolated(part) : plain(part)));
+}
+
 /** Returns the direction of most words of a sentence. Its first word may be a name such as `n0`, and quoted values do not count. */
 export function directionOf(sentence: string): 'ltr' | 'rtl' | 'auto' {
   if (!RIGHT_TO_LEFT.test(sentence)) return 'ltr';

@@ -48,6 +48,13 @@ function shortText(text: string, others: readonly string[], max: number): string
   return parts.join('…') + (ranges.at(-1)?.[1] === text.length ? '' : '…');
 }
 
+/** Texts look the same if they differ only in how their letters are composed, in the kind of their spaces, or in invisible characters. */
+const lookOf = (text: string): string =>
+  text.normalize('NFKC').replace(/\p{Default_Ignorable_Code_Point}/gu, '');
+
+const withEscapes = (json: string): string =>
+  json.replace(/[^ -~…]/g, unit => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 /**
  * Returns a function that writes one of the values as JSON. A cut text keeps its closing quote, so a page can tell where a right-to-left
  * value ends. Control characters for text direction are escaped, because they would reorder the text next to them.
@@ -58,8 +65,12 @@ export function shortenApart(values: readonly unknown[], max: number): (value: u
   const json = (value: unknown): string => JSON.stringify(value) ?? 'null';
   const lists = values.filter(Array.isArray).map(list => list.map(json));
   const texts = [...new Set(values.flat().map(item => (typeof item === 'string' ? item : json(item))))];
-  const item = (value: unknown): string =>
-    typeof value === 'string' ? json(shortText(value, texts, max)) : shortText(json(value), texts, max);
+  const alike = Map.groupBy(texts, lookOf);
+  const item = (value: unknown): string => {
+    const text = typeof value === 'string' ? value : json(value);
+    const short = typeof value === 'string' ? json(shortText(text, texts, max)) : shortText(text, texts, max);
+    return (alike.get(lookOf(text))?.length ?? 0) > 1 ? withEscapes(short) : short;
+  };
   const list = (items: readonly unknown[]): string => {
     const ranges = keptRanges(
       items.map(json),

@@ -11,6 +11,7 @@ import { codeOf } from '../../base/text/errors.ts';
 import { controlsOf } from '../../cluster/chaos/harness-controls.ts';
 import { withoutTry } from '../../cluster/chaos/language/command-table.ts';
 import { print } from '../../cluster/chaos/language/print.ts';
+import { UNLOGGED_REQUEST } from '../../cluster/chaos/owner-requests.ts';
 import { noteText } from '../../cluster/chaos/script/outcome-text.ts';
 import {
   type RunOptions,
@@ -189,7 +190,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
       const hasWorkload = commandsIn(file.script.statements).some(
         ({ action }) => withoutTry(action).kind === 'workload',
       );
-      if (hasWorkload) await cluster.execute('workload stop', sender);
+      if (hasWorkload) await cluster.execute(`${UNLOGGED_REQUEST}workload stop`, sender);
       observed = { timeline, measurements: scriptLoad(steps, startedMs, elapsedMs), faultChanges };
     },
   }).catch(async error => {

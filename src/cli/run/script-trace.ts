@@ -20,8 +20,12 @@ export class ScriptTrace {
   readonly #isLesson: boolean;
   #startedNs = 0n;
   #conclusion = '';
-  readonly listeners: Pick<ScriptContext, 'onCaption' | 'onConclusion'> = {
+  readonly listeners: Pick<ScriptContext, 'onCaption' | 'onCaptionEnd' | 'onConclusion'> = {
     onCaption: text => this.#caption(text),
+    onCaptionEnd: () => {
+      this.#file.add(CLUSTER, { ev: 'caption', text: '' });
+      this.#file.flush();
+    },
     onConclusion: text => {
       this.#conclusion = text;
     },

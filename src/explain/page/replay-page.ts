@@ -44,7 +44,7 @@ function verdictHtml(verdict: Verdict | null): string {
   const { ok, text } = verdict;
   const [kind, word] = ok === null ? ['doubt', 'undecided'] : ok ? ['pass', 'pass'] : ['fail', 'fail'];
   const [first, ...proof] = text.split('\n').map(line => wordsHtml(line.trim()));
-  const lines = proof.map(line => ` <span>${line}</span>`).join('');
+  const lines = proof.map(line => `<span>${line}</span>`).join('');
   return `<p class="verdict ${kind}"><b>${word}</b> ${first}${lines}</p>`;
 }
 

@@ -40,6 +40,8 @@ export class TraceProjector {
   /** The drawn messages that have not arrived, by their id. */
   readonly #sent = new Map<number, Sent>();
   #caption = '';
+  /** Whether the caption has ended. The next event removes it, so that no step is empty. */
+  #isCaptionOver = false;
   #isInTour = false;
   #isInLesson = false;
   #past = new Past(0);
@@ -154,6 +156,8 @@ export class TraceProjector {
     }
     const before = this.#caption;
     this.#caption = text;
+    this.#isCaptionOver = text === '' && before !== '' && cluster.tour === null && !this.#isInTour;
+    if (this.#isCaptionOver) return [];
     this.#isInTour = cluster.tour !== null;
     if (cluster.isLesson) this.#recorder.stepByCaption();
     const own: readonly Note[] = text === before ? [] : [['caption', -1, text]];
@@ -203,7 +207,12 @@ export class TraceProjector {
       const { kind, text } = factLine(fact, this.#past.voters.length);
       return [kind, -1, text];
     });
-    this.#recorder.add(this.#atMs, status, [...told, ...notes], this.#sinceMs ?? this.#atMs);
+    const events = [...told, ...notes];
+    if (this.#isCaptionOver && events.length > 0) {
+      events.unshift(['caption', -1, '']);
+      this.#isCaptionOver = false;
+    }
+    this.#recorder.add(this.#atMs, status, events, this.#sinceMs ?? this.#atMs);
     this.#facts = [];
     this.#sinceMs = null;
   }

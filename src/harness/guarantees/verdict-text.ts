@@ -39,6 +39,9 @@ export function guaranteesText(verdicts: readonly GuaranteeVerdict[]): string {
   return ['Guarantees', ...lines].join('\n');
 }
 
+export const lostText = (writes: number): string =>
+  `${plainCount(writes, 'acknowledged write')} ${writes === 1 ? 'is' : 'are'} lost`;
+
 export const brokenIn = (verdicts: readonly GuaranteeVerdict[]): readonly string[] =>
   verdicts.filter(({ status }) => status === 'broken').map(({ guarantee }) => guarantee);
 

@@ -49,6 +49,9 @@ export const clientNamed = (name: string): Pick<Operation, 'client' | 'clientNam
 /** The numbers of the harness's clients grow by this step after an unknown outcome. It is larger than the client numbers of all phases. */
 export const CLIENT_STEP = 1_000_000;
 
+/** The writer of the markers takes no number from the load's clients, because their numbers decide their nodes and their calls. */
+export const MARKER_CLIENT = CLIENT_STEP - 1;
+
 /** Returns the name of the client for messages. */
 export const clientText = ({ client, clientName }: Operation): string =>
   `client ${clientName === undefined ? client : found(clientName)}`;

@@ -3,17 +3,18 @@
  *
  * @module
  */
-import { CLIENT_STEP, type Operation } from './history.ts';
+import { CLIENT_STEP, MARKER_CLIENT, type Operation } from './history.ts';
 
 /** After an unknown outcome, a client continues under a higher number in the history. A page shows the number that it began with. */
+export const firstNumberOf = (client: number): string =>
+  client % CLIENT_STEP === MARKER_CLIENT ? 'marker' : String(client % CLIENT_STEP);
+
 export const withFirstNumbers = (
   text: string,
   { operations }: { readonly operations: readonly Operation[] },
 ): string =>
   text.replace(/(?<=\bclient )\d+/g, digits =>
-    operations.some(({ client }) => client === Number(digits))
-      ? String(Number(digits) % CLIENT_STEP)
-      : digits,
+    operations.some(({ client }) => client === Number(digits)) ? firstNumberOf(Number(digits)) : digits,
   );
 
 /** Replaces each time of a call or a reply. Quoted values stay as they are. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { clientText, isProbeCall, type Operation, stepOf } from '../history/history.ts';
+import { CLIENT_STEP, clientText, isProbeCall, type Operation, stepOf } from '../history/history.ts';
 import { operationTexts, valueTexts } from '../history/picture.ts';
 import { wrongSumIn } from './bank.ts';
 import { compileKey } from './compile.ts';
@@ -83,7 +83,11 @@ export function contradictionText(
   proof = [later, ended] as readonly Operation[],
 ): string {
   const operationText = operationTexts(proof);
-  return `The replies would fit if ${operationText(later)} of ${clientText(later)} came before ${operationText(ended)} of ${clientText(ended)}, but the call of ${clientText(ended)} had ended before the call of ${clientText(later)} began.`;
+  const order =
+    later.client % CLIENT_STEP === ended.client % CLIENT_STEP
+      ? 'the client began the first of these calls only after the second had ended'
+      : `the call of ${clientText(ended)} had ended before the call of ${clientText(later)} began`;
+  return `The replies would fit if ${operationText(later)} of ${clientText(later)} came before ${operationText(ended)} of ${clientText(ended)}, but ${order}.`;
 }
 
 function describe(

@@ -7,6 +7,7 @@
 import { plainCount } from '../../base/text/count.ts';
 import type { HistoryGaps } from '../../contract/calls/script-call.ts';
 import type { CheckResult, Violation } from '../check.ts';
+import { lostText } from '../guarantees/verdict-text.ts';
 import { doubtAbout, NO_WRITE } from './thin-evidence.ts';
 
 export interface HistoryVerdict {
@@ -100,6 +101,6 @@ export function lostWritesFinding(
   return {
     holds: false,
     isRefuted: true,
-    seen: [`${lost.length} acknowledged writes are lost`, ...shown].join('\n  '),
+    seen: [lostText(lost.length), ...shown].join('\n  '),
   };
 }

@@ -114,7 +114,7 @@ export function chartHtml(chart: Chart): string {
     .filter(({ fromMs, toMs }) => scale.x(toMs) - scale.x(fromMs) > WIDTH / 100)
     .map(
       ({ fromMs, toMs }) =>
-        `<span class="unmeasured" style="left:${scale.at(fromMs)};right:calc(100% - ${scale.at(toMs)})">not measured</span>`,
+        `<span class="unmeasured" style="left:${scale.at(fromMs)};right:calc(100% - ${scale.at(toMs)})" title="not measured"><span>not measured</span></span>`,
     );
   return (
     `<div class="chart" role="img" aria-label="${escapeHtml(label)}"><div class="plot" style="height:${height}px">` +

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { directionOf, isolateWords } from '../../base/text/direction.ts';
+import { directionOf, isolatePhrases, isolateWords } from '../../base/text/direction.ts';
 import { escapeMarkup } from '../../base/text/markup.ts';
 import { printable } from '../../base/text/printable.ts';
 
@@ -16,7 +16,7 @@ export const wordsHtml = (text: string): string =>
 
 /** Escapes a sentence that may run from right to left. */
 export const sentenceHtml = (text: string): string =>
-  `<bdi dir="${directionOf(text)}">${escapeHtml(text)}</bdi>`;
+  `<bdi dir="${directionOf(text)}">${isolatePhrases(printable(text), escapeMarkup, phrase => `<bdi>${escapeMarkup(phrase)}</bdi>`).join('')}</bdi>`;
 
 /** A section of the page, with an entry in the navigation. */
 export interface Section {

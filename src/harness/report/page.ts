@@ -10,9 +10,9 @@ import type { Violation } from '../check.ts';
 import { endingsText } from '../conversations/endings.ts';
 import { isConversation } from '../conversations/history-lines.ts';
 import { namedProofs, verdictCells } from '../guarantees/verdict-text.ts';
-import { CLIENT_STEP, clientText, READS } from '../history/history.ts';
+import { READS } from '../history/history.ts';
 import { intervalsOf, operationTexts } from '../history/picture.ts';
-import { withFirstNumbers } from '../history/proof-text.ts';
+import { firstNumberOf, withFirstNumbers } from '../history/proof-text.ts';
 import { lengthOf } from '../load/gaps.ts';
 import { formsText } from '../met-forms.ts';
 import { isRace } from '../probes/races/check-race.ts';
@@ -45,16 +45,19 @@ function violationsHtml(violations: readonly Violation[]): string {
 export function violationHtml(violation: Violation): string {
   const { key } = violation;
   const explanation = withFirstNumbers(violation.explanation, violation);
-  const operations = violation.operations.map(call => ({ ...call, client: call.client % CLIENT_STEP }));
+  const operations = violation.operations.map(call => ({
+    ...call,
+    clientName: call.clientName ?? firstNumberOf(call.client),
+  }));
   if (isConversation({ operations }) || isRace({ operations }))
     return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><pre>${wordsHtml(explanation)}</pre></article>`;
   const [summary = ''] = explanation.split('\n', 1);
   const shown = operations.slice(-MAX_ROWS);
   const operationText = operationTexts(shown);
   const rows = shown.map(operation => {
-    const { client, clientName, node, callNs, returnNs } = operation;
+    const { clientName, node, callNs, returnNs } = operation;
     const ms = (ns: number | null): string => (ns === null ? 'unknown' : (ns / 1e6).toFixed(3));
-    return [clientName ?? client, node ?? '-', operationText(operation), ms(callNs), ms(returnNs)];
+    return [clientName, node ?? '-', operationText(operation), ms(callNs), ms(returnNs)];
   });
   return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><p>${wordsHtml(summary)}</p>${picture(shown)}<details><summary>${grouped(operations.length)} operations</summary>${table(['client', 'node', 'operation', 'called at ms', 'returned at ms'], rows, `Operations of key ${key}`)}</details></article>`;
 }
@@ -69,7 +72,7 @@ function picture(operations: Violation['operations']): string {
     const isOpen = to === Number.POSITIVE_INFINITY;
     const left = column(from).toFixed(2);
     const width = ((isOpen ? 100 : column(to)) - column(from)).toFixed(2);
-    const text = wordsHtml(`${clientText(operation)}: ${operationText(operation)}`);
+    const text = wordsHtml(`client ${operation.clientName}: ${operationText(operation)}`);
     return `<div><span>${text}</span><span class="track"><i class="${isOpen ? 'unknown' : 'ok'}" style="left:min(${left}%, 100% - 5px);width:max(5px, ${width}%)"></i></span></div>`;
   });
   return `<div class="picture" role="img" aria-label="The operations from call to return, in the order of events">${rows.join('')}</div>`;
@@ -160,14 +163,23 @@ const readsTile = ({ compared, wrong, doubtful }: ReadCounts): Tile =>
         tone: 'bad',
       };
 
+const CLIENT_NUMBERS =
+  '<p class="soft">Each phase of a test gives its clients new numbers, so there are more numbers than clients. The client “marker” writes the keys that show a lost write.</p>';
+
 /** Shown only if the test failed. The result itself is at the top of the page. */
 function verdictSection({ ok, reasons, check, lost, guarantees }: TestResult): readonly Section[] {
   if (ok) return [];
   const parts = [`<ul>${reasons.map(reason => `<li>${escapeHtml(reason)}</li>`).join('')}</ul>`];
+  if (check.violations.length + namedProofs(guarantees).length > 0) parts.push(CLIENT_NUMBERS);
   parts.push(violationsHtml(namedProofs(guarantees)));
   if (check.violations.length > 0) parts.push(violationsHtml(check.violations));
   if (lost.length > 0) {
-    const rows = lost.slice(0, MAX_LOST).map(({ key, text }) => [key, text]);
+    const rows = lost
+      .slice(0, MAX_LOST)
+      .map(({ key, text, operation }) => [
+        key,
+        withFirstNumbers(text, { operations: operation === null ? [] : [operation] }),
+      ]);
     parts.push(
       table(
         ['key', 'what'],
@@ -191,7 +203,12 @@ function guaranteesHtml(result: TestResult): string {
         ];
   const workloads = Object.entries(skipped);
   return [
-    table(['guarantee', 'verdict', 'evidence or reason'], guarantees.map(verdictCells), 'By guarantee'),
+    table(
+      ['guarantee', 'verdict', 'evidence or reason'],
+      guarantees.map(verdictCells),
+      'By guarantee',
+      row => (guarantees[row]?.status === 'broken' ? 'failed' : ''),
+    ),
     ...notes.map(text => `<p>${escapeHtml(capital(text))}.</p>`),
     workloads.length === 0 ? '' : table(['workload', 'reason'], workloads, 'Skipped workloads'),
   ].join('');

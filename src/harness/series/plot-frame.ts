@@ -19,6 +19,7 @@ const TOP = 40;
 const BOTTOM = 300;
 const LEGEND_TOP = BOTTOM + 66;
 const LEGEND_ROW = 20;
+const MARK_ROW = 14;
 /** Average width of a character, to plan the room for texts. */
 const CHARACTER_WIDTH = 7.2;
 /** The text of a mark is not cut below this width. */
@@ -184,7 +185,7 @@ export class Plot {
       ...grid,
       `<path d="M${LEFT} ${TOP}V${BOTTOM}H${RIGHT}" fill="none" stroke="${INK}"/>`,
       ...this.#horizontalMarks(),
-      label((LEFT + RIGHT) / 2, BOTTOM + 42, 'middle', x.isLogarithmic ? `${xTitle} (logarithmic)` : xTitle),
+      label((LEFT + RIGHT) / 2, BOTTOM + 46, 'middle', x.isLogarithmic ? `${xTitle} (logarithmic)` : xTitle),
       ...this.#drawn,
       ...Array.from(this.#outliers.values(), ({ svg }) => svg),
       ...legend,
@@ -203,7 +204,7 @@ export class Plot {
     return BOTTOM - this.#setting.y.shareOf(value) * (BOTTOM - TOP);
   }
 
-  /** A mark keeps its stroke but loses its text if the text would touch the previous one. */
+  /** A text that would touch the previous one moves to a second row. If it has no room there either, the mark keeps only its stroke. */
   #horizontalMarks(): readonly string[] {
     const { marks } = this.#setting.x;
     const room = Math.max(MIN_MARK_WIDTH, (RIGHT - LEFT) / marks.length - CHARACTER_WIDTH);
@@ -211,16 +212,17 @@ export class Plot {
       marks.map(({ text }) => text),
       room,
     );
-    let freeFrom = 0;
+    const freeFrom = [0, 0];
     return marks.map(({ value }, index) => {
       const x = this.#x(value);
       const text = texts[index] ?? '';
       const half = (CHARACTER_WIDTH * textWidth(text)) / 2;
       const middle = Math.min(x, WIDTH - half - CHARACTER_WIDTH);
       const stroke = `<path d="M${round(x)} ${BOTTOM}v5" stroke="${INK}"/>`;
-      if (middle - half < freeFrom) return stroke;
-      freeFrom = middle + half + CHARACTER_WIDTH / 2;
-      return stroke + label(middle, BOTTOM + 20, 'middle', text);
+      const row = freeFrom.findIndex(free => middle - half >= free);
+      if (row === -1) return stroke;
+      freeFrom[row] = middle + half + CHARACTER_WIDTH / 2;
+      return stroke + label(middle, BOTTOM + 18 + row * MARK_ROW, 'middle', text);
     });
   }
 

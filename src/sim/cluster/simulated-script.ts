@@ -7,6 +7,7 @@
 import { CONFIG_KEYS, fieldOfKey } from '../../base/config/parse-config.ts';
 import { SIMULATED_FIELDS } from '../../base/config/with-settings.ts';
 import { withoutStackTrace } from '../../base/text/bug-text.ts';
+import { UNLOGGED_REQUEST } from '../../cluster/chaos/owner-requests.ts';
 import type { ScriptCluster, ScriptOutcome } from '../../cluster/chaos/script/run-on-cluster.ts';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.ts';
 import { LOCAL_CONFIG } from '../../cluster/library/local-config.ts';
@@ -25,7 +26,7 @@ export const DELIBERATE: ReadonlySet<ViolationKind> = new Set(['alarm', 'majorit
 
 /** Nodes that start together with equal timeouts may split their votes forever. One of them then gets a head start. */
 export async function electFirstLeader(cluster: ScriptCluster, { runtime }: Machine): Promise<void> {
-  const wait = `wait until leader within ${20 * runtime.spec.config.electionTimeoutMaxMs}ms`;
+  const wait = `${UNLOGGED_REQUEST}wait until leader within ${20 * runtime.spec.config.electionTimeoutMaxMs}ms`;
   if ((await cluster.execute(wait, 'script')).kind === 'done') return;
   await cluster.execute('timeout random', 'script');
   await cluster.execute(wait, 'script');

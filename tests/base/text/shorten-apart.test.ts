@@ -10,6 +10,11 @@ test('a short value stays whole, with its spaces', () => {
   assert.equal(shortened('a   b', null, 7, ['x', null]), ['"a   b"', 'null', '7', '["x",null]']);
 });
 
+test('values that only look the same get escapes, and others do not', () => {
+  assert.equal(shortened('café', 'cafe\u0301', 'thé'), ['"caf\\u00e9"', '"cafe\\u0301"', '"thé"']);
+  assert.equal(shortened('a b', 'a\u00a0b'), ['"a b"', '"a\\u00a0b"']);
+});
+
 test('a long value keeps its beginning, and the part in which another one differs', () => {
   const [before, after] = ['a'.repeat(100), 'z'.repeat(100)];
   assert.equal(shortened(`${before}open${after}`, `${before}paid${after}`), [

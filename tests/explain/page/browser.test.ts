@@ -460,6 +460,58 @@ if (!hasBrowser()) {
     assert.ok((await page.pdf()).length > 10_000);
     await page.close();
   });
+
+  test('a printed lesson has the picture of the screen below each caption, in light colours', async () => {
+    const page = await open('lesson');
+    const onScreen: (string | null)[][] = [];
+    for (let captions = 0; captions < 6; captions++) {
+      onScreen.push([await textOf(page, 'caption'), await page.getAttribute('#ring svg', 'aria-label')]);
+      await page.keyboard.press('ArrowRight');
+    }
+    await page.click('#theme');
+    await page.emulateMedia({ media: 'print' });
+    await page.evaluate("dispatchEvent(new Event('beforeprint'))");
+    const onPaper = await page.evaluate(`[...document.querySelectorAll('.strip figure')].map(figure =>
+      [figure.querySelector('figcaption bdi').textContent, figure.querySelector('svg').ariaLabel])`);
+    assert.equal(onPaper, onScreen);
+    for (const colorScheme of ['light', 'dark'] as const) {
+      await page.emulateMedia({ colorScheme });
+      assert.equal(await page.evaluate(FIND_FAINT_TEXT), [], colorScheme);
+    }
+    await page.close();
+  });
+
+  test('a proof leaves the player on the screen, and a phone shows all of it', async () => {
+    const page = await open('stale');
+    await page.setViewportSize({ width: 1_280, height: 800 });
+    const [title, theme, slider, first, second] = await Promise.all(
+      ['h1', '#theme', '#slider', '.verdict span >> nth=0', '.verdict span >> nth=1'].map(selector =>
+        page.locator(selector).boundingBox(),
+      ),
+    );
+    assert.ok(title && theme && slider && first && second);
+    assert.ok(theme.y < title.y + title.height && slider.y + slider.height <= 800);
+    assert.ok(second.y - first.y - first.height < 1, 'no blank line');
+    await page.setViewportSize({ width: 390, height: 760 });
+    const verdict = 'document.querySelector(".verdict")';
+    assert.is(await page.evaluate(`${verdict}.scrollHeight - ${verdict}.clientHeight`), 0);
+    await page.close();
+  });
+
+  test('a step says what it has skipped, and a number stays behind a phrase that runs from right to left', async () => {
+    writeRun('loop', 'nodes 3\n# The key نام holds علی رضا 2 times\nrepeat 9\nincr a\nend\n');
+    const page = await open('loop');
+    const notices: string[] = [];
+    for (let steps = 0; steps < 20; steps++) {
+      await page.keyboard.press('ArrowRight');
+      notices.push(await textOf(page, 'skipped'));
+    }
+    assert.match(notices.join(), /Skipped: \d+ events of repeated calls/);
+    const words = ['holds', 'رضا', 'علی', '2', 'times'];
+    for (const selector of ['#caption', '#story .caption span'])
+      assert.equal(await page.evaluate(leftToRight(selector, words)), words);
+    await page.close();
+  });
 }
 
 test.run();

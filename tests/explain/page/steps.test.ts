@@ -9,7 +9,7 @@ import { scriptOfText } from '../../../src/cluster/chaos/script/script-of-text.t
 import { LOCAL_CONFIG } from '../../../src/cluster/library/local-config.ts';
 import { arrowsOf } from '../../../src/explain/page/recording/arrows.ts';
 import { Moments } from '../../../src/explain/page/recording/moments.ts';
-import { activityAt, skippedText } from '../../../src/explain/page/recording/words.ts';
+import { activityAt, captionAt, skippedText } from '../../../src/explain/page/recording/words.ts';
 import { recordTrace } from '../../../src/explain/replay/trace-recording.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-steps-'));
@@ -19,7 +19,7 @@ async function pageOf(text: string): Promise<Moments> {
   const trace = join(folder, 'trace.jsonl');
   rmSync(trace, { force: true });
   const file = scriptOfText('steps', text, { config: LOCAL_CONFIG });
-  const { outcome } = await runOnNewCluster(file, { seed: 1, simulated: true, trace });
+  const { outcome } = await runOnNewCluster(file, { seed: 1, simulated: true, trace, keeps: 'report' });
   assert.is(outcome.verdict, 'PASS', JSON.stringify(outcome.failure));
   return new Moments((await recordTrace(trace)).recorder.recording().recording);
 }
@@ -80,6 +80,25 @@ test('a step counts each event that it skips, forwards and backwards', async () 
   assert.is(told.length + skipped, 40);
   assert.match(gaps.map(skippedText).join(), `Skipped: ${skipped} events of repeated calls`);
   assert.match(gaps.map(skippedText).join(), '1 line without effect');
+});
+
+test('a comment beside a command ends with it, and a comment above one stays', async () => {
+  const moments = await pageOf('nodes 3\nkill leader # beside\nput a 1\n# above\nput b 1\nput c 1');
+  assert.equal(
+    [/killed/, /put a/, /put b/, /put c/].map(text => captionAt(moments, momentOf(moments, text))),
+    ['beside', '', 'above', 'above'],
+  );
+  assert.ok(moments.steps.every(at => activityAt(moments, at) + captionAt(moments, at) !== ''));
+});
+
+test('the page has no command that the runner has added', async () => {
+  const moments = await pageOf('nodes 3\nworkload register rate 20\nwait 100ms\nworkload stop');
+  const texts = moments.times
+    .flatMap((_, at) => moments.notesAt(at))
+    .map(([, , text]) => text)
+    .join('\n');
+  assert.not.match(texts, /wait until|no workload is running/);
+  assert.is(texts.match(/workload stop/g)?.length, 1);
 });
 
 test.run();

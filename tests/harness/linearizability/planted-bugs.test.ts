@@ -140,10 +140,7 @@ test('a leader that answers reads without asking a majority', async () => {
     violation?.explanation,
   );
   assert.ok(page(result).includes(`Key ${violation?.key}`));
-  assert.match(
-    seen,
-    /^expected linearizable; seen: key ".*": not linearizable\..*would fit if .* had ended before the call of client/,
-  );
+  assert.match(seen, /^expected linearizable; seen: key ".*": not linearizable\..*would fit if .* had ended/);
   assert.match(seen, /\n {2}client \d+ at node \d called get .*and was told/);
 });
 
@@ -172,7 +169,7 @@ test('nodes that forget their log at a restart lose acknowledged writes', async 
   assert.is(result.ok, false);
   assert.ok(result.lost.length > 0 || result.check.verdict === 'not-linearizable', result.reasons.join('; '));
   if (result.lost.length > 0) assert.ok(page(result).includes('acknowledged writes lost'));
-  assert.match(seen, /^expected no acknowledged write lost; seen: \d+ acknowledged writes are lost\n/);
+  assert.match(seen, /^expected no acknowledged write lost; seen: \d+ acknowledged write(s are| is) lost\n/);
   assert.match(seen, /\n {2}client \d+: \w+ .* was acknowledged; /);
 });
 

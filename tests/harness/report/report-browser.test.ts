@@ -344,6 +344,18 @@ if (!hasBrowser()) {
     await page.close();
   });
 
+  test('the words of a narrow band stay whole, and no page break cuts a chart', async () => {
+    const page = await open('steady', 'light', 375);
+    const isWhole = `[...document.querySelectorAll('.unmeasured')].map(band => {
+      const [outer, inner] = [band, band.firstChild].map(element => element.getBoundingClientRect());
+      return outer.width < 90 && inner.width > 0 && inner.width <= outer.width && inner.height <= outer.height;
+    })`;
+    assert.equal(await page.evaluate(isWhole), [true, true]);
+    await page.emulateMedia({ media: 'print' });
+    assert.is(await page.evaluate(`getComputedStyle(document.querySelector('.chart')).breakInside`), 'avoid');
+    await page.close();
+  });
+
   test('on a narrow screen nothing sticks out, and a chart that is touched shows that moment', async () => {
     const page = await open('wrong', 'light', 375);
     const wide = await page.evaluate<number>(PIXELS_TOO_WIDE);

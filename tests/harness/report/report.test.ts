@@ -1,6 +1,9 @@
 /** Tests the report page. It contains all results, loads no other files, and no text can become markup. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { checkLinearizable } from '../../../src/harness/check.ts';
+import { lostText } from '../../../src/harness/guarantees/verdict-text.ts';
+import { MARKER_CLIENT } from '../../../src/harness/history/history.ts';
 import { drawOperations } from '../../../src/harness/history/picture.ts';
 import { escapeHtml } from '../../../src/harness/report/html.ts';
 import { reportPage } from '../../../src/harness/report/page.ts';
@@ -22,7 +25,7 @@ test('the page needs no network', () => {
 test('verdict, culprits, gaps, roles, matrix, events and the way to repeat are in it', () => {
   for (const part of [
     'FAIL',
-    'the history is not-linearizable',
+    'the history is not linearizable',
     'client 4: get → &quot;old&quot;',
     '1 acknowledged write lost',
     'kill leader',
@@ -42,6 +45,23 @@ test('verdict, culprits, gaps, roles, matrix, events and the way to repeat are i
   ]) {
     assert.ok(page.includes(part), part);
   }
+});
+
+test('a proof names its clients without a separator, and a broken guarantee stands out', () => {
+  const call = { key: 'k', ok: true, client: MARKER_CLIENT } as const;
+  const check = checkLinearizable([
+    { ...call, op: 'put', value: 'a', callNs: 0, returnNs: 1e6 },
+    { ...call, op: 'get', output: null, callNs: 2e6, returnNs: 3e6 },
+  ]);
+  const guarantees = [
+    { guarantee: 'linearizability', status: 'broken', violations: 1, proofs: check.violations },
+  ] as const;
+  const failed = reportPage(description, { ...result, check, guarantees });
+  assert.not.match(failed, /999,?999/);
+  assert.match(failed, 'client marker: put');
+  assert.match(failed, 'the client began the first of these calls only after the second had ended');
+  assert.match(failed, '<tr class="failed"><td>linearizability</td><td>BROKEN');
+  assert.equal([1, 2].map(lostText), ['1 acknowledged write is lost', '2 acknowledged writes are lost']);
 });
 
 test('reads: all correct, or how many are proven wrong; numbers have thousands separators', () => {

@@ -46,7 +46,7 @@ export const result: TestResult = {
     { guarantee: 'exactly-once', status: 'not-tested', reason: 'the store rejects RAFT.SESSION' },
   ],
   skipped: { 'exactly-once': 'the store rejects RAFT.SESSION' },
-  reasons: ['the history is not-linearizable'],
+  reasons: ['the history is not linearizable'],
   check: {
     verdict: 'not-linearizable',
     operations: 4,

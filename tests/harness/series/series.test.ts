@@ -274,6 +274,11 @@ test('a cell that cannot run ends the series, and the finished cells stay', asyn
 const markersIn = (svg: string): readonly (readonly number[])[] =>
   Array.from(svg.matchAll(/translate\(([\d.]+) ([\d.]+)\)/g), ([, x, y]) => [Number(x), Number(y)]);
 
+test('a value near zero keeps its label', async () => {
+  const result = await seriesOf(() => ({}), parseParameters(['delay=0,5ms,0.1s']));
+  assert.match(seriesPlots(DESCRIPTION, result).get('throughput.svg') ?? '', />5 ?ms</);
+});
+
 test('a plot places numbers in order and to scale, and a wide range on a logarithmic axis with a place for zero', async () => {
   const rates = [100, 10_000, 0, 1_000];
   const result = await seriesOf(

@@ -10,6 +10,8 @@ export interface ScriptComments {
   readonly head: string;
   /** The comments by line number of their command, starting at 1. */
   readonly byLine: ReadonlyMap<number, string>;
+  /** The lines whose comment stands only beside their command. Such a comment holds for that command alone. */
+  readonly remarks: ReadonlySet<number>;
   /** The comment below the last command. */
   readonly end: string;
 }
@@ -17,6 +19,7 @@ export interface ScriptComments {
 /** @throws CommandSyntaxError if the text cannot be split into words */
 export function commentsOf(text: string): ScriptComments {
   const byLine = new Map<number, string>();
+  const remarks = new Set<number>();
   let head: string | null = null;
   let above: string[] = [];
   for (const [index, line] of text.split('\n').entries()) {
@@ -42,11 +45,13 @@ export function commentsOf(text: string): ScriptComments {
     }
     const beside = [...above, comment].filter(part => part !== '').join(' ');
     if (beside !== '') byLine.set(index + 1, beside);
+    if (beside !== '' && beside === comment) remarks.add(index + 1);
     above = [];
   }
   return {
     head: head ?? above.join(' '),
     byLine,
+    remarks,
     end: head === null ? '' : above.join(' '),
   };
 }

@@ -31,7 +31,10 @@ export type ScriptCluster = Pick<ClusterHandle, 'execute' | 'status'>;
 
 export interface RunOptions
   extends Partial<
-    Pick<ScriptContext, 'signal' | 'sleep' | 'now' | 'onBegin' | 'onCaption' | 'onConclusion' | 'onStep'>
+    Pick<
+      ScriptContext,
+      'signal' | 'sleep' | 'now' | 'onBegin' | 'onCaption' | 'onCaptionEnd' | 'onConclusion' | 'onStep'
+    >
   > {
   /** Replaces the initial seed of the script. */
   readonly seed?: number | undefined;
@@ -118,7 +121,7 @@ async function runWithClients(
   { path, script }: Pick<ScriptFile, 'path' | 'script'>,
   options: RunOptions,
 ): Promise<ScriptOutcome> {
-  const { seed, onCaption, onConclusion, around = (_, execute) => execute() } = options;
+  const { seed, onCaption, onCaptionEnd, onConclusion, around = (_, execute) => execute() } = options;
   const direct = scriptExecutor(cluster, path, clients.sender);
   const execute = (line: string) => options.execute?.(line, clients.sender) ?? direct(line);
   const withSeed = (command: string): string =>
@@ -165,6 +168,7 @@ async function runWithClients(
       return options.onBegin?.(line);
     },
     ...(onCaption !== undefined && { onCaption }),
+    ...(onCaptionEnd !== undefined && { onCaptionEnd }),
     ...(onConclusion !== undefined && { onConclusion }),
     onStep: async step => {
       history.add(step);

@@ -6,7 +6,7 @@
 import type { CommandResult } from '../../control/handle.ts';
 import { type PlainAction, withoutTry } from '../language/command-table.ts';
 import { print } from '../language/print.ts';
-import { commentsOf } from './comments.ts';
+import { commentsOf, type ScriptComments } from './comments.ts';
 import { type CommandStatement, commandsIn, isLesson, type Script, type Statement } from './script.ts';
 import { untilAbort } from './until-abort.ts';
 
@@ -24,6 +24,8 @@ export interface ScriptContext {
   readonly onBegin?: (line: number) => void | Promise<void>;
   /** Gets each `say`, or in a script without one each comment, with its names filled in. The script waits for the returned promise. */
   readonly onCaption?: (text: string) => void | Promise<void>;
+  /** Called when a caption holds no longer, and no other one follows. */
+  readonly onCaptionEnd?: () => void;
   /** Gets the comment below the last command in the same way, if all lines have passed. */
   readonly onConclusion?: (text: string) => void;
   /** Called after each command. The next command waits for the returned promise. */
@@ -95,13 +97,13 @@ class ScriptRun {
   expectations = 0;
   readonly #context: ScriptContext;
   readonly #startedAt: number;
-  /** The comments that serve as captions, by line. */
-  readonly #captions: ReadonlyMap<number, string> | null;
+  /** The comments that serve as captions, if any do. */
+  readonly #captions: ScriptComments | null;
+  #isAfterRemark = false;
 
   constructor({ source, statements }: Script, context: ScriptContext) {
     this.#context = context;
-    this.#captions =
-      isLesson(statements) || context.onCaption === undefined ? null : commentsOf(source).byLine;
+    this.#captions = isLesson(statements) || context.onCaption === undefined ? null : commentsOf(source);
     this.#startedAt = context.startedAtMs ?? context.now();
   }
 
@@ -141,8 +143,10 @@ class ScriptRun {
     const { action, text: command } = statement;
     const ready = onBegin?.(statement.line);
     if (ready instanceof Promise) await ready;
-    const comment = this.#captions?.get(statement.line);
+    const comment = this.#captions?.byLine.get(statement.line);
     if (comment !== undefined) await onCaption?.(await this.filled(comment));
+    else if (this.#isAfterRemark) this.#context.onCaptionEnd?.();
+    this.#isAfterRemark = this.#captions?.remarks.has(statement.line) === true;
     const began = now();
     const result = await untilAbort(() => this.#perform(statement, () => execute(print(action))), signal);
     const step: ScriptStep = {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { directionOf, isolateWords } from '../../../base/text/direction.ts';
+import { directionOf, isolatePhrases, isolateWords } from '../../../base/text/direction.ts';
 
 type Attributes = Readonly<Record<string, string | number>>;
 type Child = Node | string;
@@ -35,7 +35,12 @@ export function byId(id: string): HTMLElement {
 }
 
 /** Isolates a sentence that may run from right to left, so that it does not reorder the text around it. */
-export const foreignText = (text: string): HTMLElement => html('bdi', { dir: directionOf(text) }, text);
+export const foreignText = (text: string): HTMLElement =>
+  html(
+    'bdi',
+    { dir: directionOf(text) },
+    ...isolatePhrases<Child>(text, String, phrase => html('bdi', {}, phrase)),
+  );
 
 /** Keeps the words of a command or a reply in their order, whatever their direction, and keeps its spaces. */
 export const orderedWords = (text: string): HTMLElement =>

@@ -15,7 +15,6 @@ import {
   isCaption,
   isText,
   linkLines,
-  noteText,
   resultAt,
   skippedText,
 } from '../recording/words.ts';
@@ -25,58 +24,12 @@ import { Lines } from './lines.ts';
 import { Logs } from './logs.ts';
 import { Player } from './player.ts';
 import { Ring } from './ring.ts';
+import { stripElement } from './strip.ts';
 import { toggleTheme } from './theme.ts';
 import { Timeline } from './timeline.ts';
 
 const KEYS_HINT = 'Press → or Enter to go on, and ← to go back.';
 const TOUCH_HINT = 'The buttons beside Play go on and back.';
-const MAX_PICTURES = 12;
-const TURNING_POINTS: readonly string[] = ['leader', 'crash', 'restart'];
-
-/** The print version of the recording: a series of pictures, one for each caption. Without captions, there is one for each major change. */
-function stripElement(moments: Moments): HTMLElement {
-  const strip = html('section', { class: 'strip', 'aria-label': 'Pictures' });
-  strip.append(...picturesOf(moments).map(at => pictureElement(moments, at)));
-  return strip;
-}
-
-/** Returns the moments to print. Each shows the result of a caption or major change: the last moment before the next one. */
-function picturesOf(moments: Moments): readonly number[] {
-  const all = [...moments.times.keys()];
-  const captions = all.filter(at => moments.notesAt(at).some(isCaption));
-  const turns = all.filter(at => moments.notesAt(at).some(([kind]) => TURNING_POINTS.includes(kind)));
-  const first = turns.findIndex(at => moments.notesAt(at).some(([kind]) => kind === 'leader'));
-  const begins = captions.length > 1 ? captions : turns.slice(Math.max(0, first));
-  const ends = begins.map((at, place) => Math.max(at, (begins[place + 1] ?? moments.last + 1) - 1));
-  return evenly(captions.length > 1 ? ends.filter(at => captionAt(moments, at) !== '') : ends);
-}
-
-function evenly(places: readonly number[]): readonly number[] {
-  if (places.length <= MAX_PICTURES) return places;
-  const step = (places.length - 1) / (MAX_PICTURES - 1);
-  return Array.from({ length: MAX_PICTURES }, (_, at) => places[Math.round(at * step)] ?? 0);
-}
-
-function pictureElement(moments: Moments, at: number): HTMLElement {
-  const now = moments.at(at);
-  const ring = new Ring();
-  ring.show(now, arrowsOf(moments, at, []), false);
-  const logs = new Logs(`The logs after ${clock(now.atMs)}`);
-  logs.show(now);
-  const text = `${captionAt(moments, at)} ${resultAt(moments, at)}`.trim();
-  const said =
-    text === '' ? orderedWords(turnBefore(moments, at) || activityAt(moments, at)) : foreignText(text);
-  const caption = html('figcaption', {}, html('b', {}, clock(now.atMs)), ' ', said);
-  return html('figure', {}, caption, ring.element, logs.element);
-}
-
-function turnBefore(moments: Moments, at: number): string {
-  for (let earlier = at; earlier >= 0; earlier--) {
-    const turn = moments.notesAt(earlier).find(([kind]) => TURNING_POINTS.includes(kind));
-    if (turn !== undefined) return noteText(turn);
-  }
-  return '';
-}
 
 const recording = JSON.parse(byId('film').textContent) as Recording;
 const moments = new Moments(recording);
@@ -124,7 +77,7 @@ function show(at: number, isPlaying: boolean): void {
   const { endMs } = moments;
   timeline.show({ nodes: recording.nodes, changes, marksMs, nowMs: now.atMs, endMs, lengthMs: endMs });
   byId('clock').textContent = `${clock(now.atMs)} of ${clock(moments.endMs)}`;
-  byId('play').setAttribute('aria-label', isPlaying ? 'Stop' : 'Play');
+  for (const name of ['aria-label', 'title']) byId('play').setAttribute(name, isPlaying ? 'Stop' : 'Play');
   byId('play').classList.toggle('playing', isPlaying);
   // Later events and texts would answer the question of a caption.
   const isTelling = texts.length > 0 && (at < beginning || captionAt(moments, at) !== '');
