@@ -204,11 +204,6 @@ class LineInterpreter implements Interpreter {
         this.recorder.begin(parse(`try clients named ${quoteText(name)} break`) as Action)?.ended(DONE);
       return DONE;
     }
-    if (line === SESSION_REQUEST) {
-      const session = sessionOf(origin);
-      if (session !== null) this.recorder.openSession(session);
-      return DONE;
-    }
     if (line.startsWith(LIFT_REQUEST)) {
       this.#context.leases.announceLift(line.slice(LIFT_REQUEST.length));
       return DONE;
@@ -229,6 +224,11 @@ class LineInterpreter implements Interpreter {
         return { kind: 'done', text: '', data: this.recorder.path !== null };
       }
       const caller = this.#callerOf(origin, line, remote?.sender.isClientOld);
+      if (line === SESSION_REQUEST) {
+        if (caller.session !== null) this.recorder.openSession(caller.session);
+        caller.clients.tracksFates = true;
+        return DONE;
+      }
       caller.ends.push(...ends);
       if (line.startsWith(UNLOGGED_REQUEST) && origin.owner.kind === 'local' && origin.source === 'script') {
         const action = parseIn(caller.context, line.slice(UNLOGGED_REQUEST.length), false);
@@ -338,6 +338,7 @@ class LineInterpreter implements Interpreter {
     if (onNames !== null) caller.note(onNames);
     const isOwnUi = source === 'tui' && owner.kind === 'local';
     const meant = isOwnUi && !caller.isScript ? withAllClocks(action) : action;
+    if (withoutTry(action).kind === 'record') caller.clients.tracksFates = true;
     if (source === 'tui' && caller.session !== null) this.recorder.openSession(caller.session);
     caller.record = this.recorder.begin(
       meant,

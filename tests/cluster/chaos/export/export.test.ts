@@ -247,6 +247,7 @@ test('a lost write must be lost in the same way: its outcome is unknown, and its
       'heal',
       'wait until converged',
     ),
+    { source: 'script' },
   );
   assert.match(script, /^try as writer-1 via 0 set a lost\nexpect reply is unknown\n(?!expect reply)/m);
   assert.match(script, 'expect fate of writer-1 is replaced within 10s');

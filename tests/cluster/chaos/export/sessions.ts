@@ -3,9 +3,10 @@
 import { recordingOf } from '../../../../src/cluster/chaos/export/recorded-script.ts';
 import { createInterpreter } from '../../../../src/cluster/chaos/interpreter.ts';
 import type { Draft, Recording } from '../../../../src/cluster/chaos/language/session-recording.ts';
+import { SESSION_REQUEST } from '../../../../src/cluster/chaos/owner-requests.ts';
 import { runOnCluster, type ScriptOutcome } from '../../../../src/cluster/chaos/script/run-on-cluster.ts';
 import { scriptOfText } from '../../../../src/cluster/chaos/script/script-of-text.ts';
-import type { CommandResult } from '../../../../src/cluster/control/handle.ts';
+import type { CommandResult, CommandSource } from '../../../../src/cluster/control/handle.ts';
 import { LOCAL_CONFIG } from '../../../../src/cluster/library/local-config.ts';
 import type { ClusterStatus } from '../../../../src/contract/status/status.ts';
 import { scriptPlan } from '../../../../src/sim/cluster/script-plan.ts';
@@ -25,7 +26,7 @@ export interface Terminal {
 
 export async function exported(
   play: (terminal: Terminal) => Promise<void>,
-  { nodes = 3, seed = 77, config = LOCAL_CONFIG, isSimulated = true } = {},
+  { nodes = 3, seed = 77, config = LOCAL_CONFIG, isSimulated = true, source = 'tui' as CommandSource } = {},
 ): Promise<Recording> {
   const drafts: Draft[] = [];
   await withSimulatedCluster({ plan: scriptPlan({ nodes, config }, seed) }, async ({ machine, handle }) => {
@@ -41,7 +42,9 @@ export async function exported(
         return { runs: 0, lines: [] };
       },
     });
-    const type = (line: string) => interpreter.execute(line, 'tui');
+    const type = (line: string) => interpreter.execute(line, source);
+    // `--exec` sends its lines as a script, and asks for their record.
+    if (source === 'script') await type(SESSION_REQUEST);
     const redisCli = async (...words: readonly string[]): Promise<boolean> => {
       const { leader, nodes: all } = control.status();
       const connection = await machine.connect(leader ?? all.findIndex(({ state }) => state === 'up'), 3_000);

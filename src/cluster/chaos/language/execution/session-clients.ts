@@ -112,7 +112,7 @@ export class SessionClients {
   startedChange: { readonly line: string; readonly hasEnded: () => boolean } | null = null;
   /** A key whose early write was sent twice, and that has been changed since. The first try may still overwrite that change. */
   doubtedKey: string | null = null;
-  /** Set if a script asks for the fate of a write. Other scripts save the queries. */
+  /** Set if a script asks for the fate of a write, or is recorded. Other scripts save the queries. */
   tracksFates = false;
   /** What ends with the owner, apart from its clients. */
   readonly end = new SenderEnd();
