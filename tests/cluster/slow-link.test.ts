@@ -76,6 +76,25 @@ test('a backlog of large entries, each of which fills the link for long, costs n
     assert.equal((await cluster.status()).term, term);
   }));
 
+test('a follower that has died while it caught up does not slow down another', () =>
+  withVirtualCluster(
+    { config: { electionTimeoutMinMs: 150, electionTimeoutMaxMs: 300 }, nodes: 5 },
+    async cluster => {
+      await run(cluster, 'transfer 0', 'wait until converged', 'kill 3,4');
+      for (let write = 0; write < 80; write++)
+        await cluster.put('hot', 'v'.repeat(write % 2 === 0 ? 1 : 40_000));
+      await run(cluster, 'delay 0 4 20ms', 'delay 4 0 20ms', 'bandwidth 0 3 20kB/s', 'bandwidth 0 4 500kB/s');
+      await run(
+        cluster,
+        'revive 3',
+        'wait 500ms',
+        'kill 3',
+        'revive 4',
+        'expect applied of 4 >= 82 within 4s',
+      );
+    },
+  ));
+
 test('jitter does not keep the window small', () =>
   withVirtualCluster({ config: { ...config, snapshotEntries: 300 } }, async cluster => {
     await miss(cluster, '2', 'snapshot');

@@ -20,7 +20,7 @@ const MIN_BYTES = 512;
 const MESSAGES = 4;
 /** A link that has lost a message gets fewer and larger messages, because each loss costs a round trip. */
 const AFTER_LOSS = { messages: 2, minBytes: 2 * MIN_BYTES };
-/** The window is at most so many times the bytes that the link has had in flight. */
+/** The window is at most so many times the bytes that the link has had in flight. One reply may overstate the rate, and a loss wastes a whole window. */
 const MAX_GROWTH = { usual: 8, lossy: 2 };
 /** The best of so many replies sets the window. One stall of a machine delays a whole window. */
 const RECENT_REPLIES = 2 * MESSAGES;
@@ -119,17 +119,16 @@ export class SendWindow {
     this.#smallestBytes = Math.min(this.#smallestBytes, bytes);
     this.#hasEverQueued ||= this.#hasQueue;
     const targetTicks = this.#targetTicks(delivery);
-    const windows = this.#leader.windows();
-    const burstRate = this.#burstRate(delivery, now) / Math.max(1, windows.length);
-    const rate = Math.max(rateOf(inflightBytes, this.#roundTripTicks), burstRate);
+    const rate = Math.max(rateOf(inflightBytes, this.#roundTripTicks), this.#burstRate(delivery, now));
     const growth = this.#fullBytes >= this.#lossyBytes ? MAX_GROWTH.lossy : MAX_GROWTH.usual;
     const size = Math.min(rate * targetTicks, Math.max(this.#fullBytes, growth * inflightBytes));
     this.#sizes = [...this.#sizes, size].slice(-RECENT_REPLIES);
     this.#peakBytes = Math.max(this.#peakBytes, this.#fullBytes);
 
-    const hasShrunk = Math.max(...this.#sizes) < Math.max(DRAIN_SHARE * this.#peakBytes, bytes);
+    const hasShrunk = Math.max(...this.#sizes) < DRAIN_SHARE * this.#peakBytes;
     if (!hasShrunk || this.#roundTripTicks <= targetTicks) return;
     // All windows drain together. Otherwise each would take the queue of the others for distance.
+    const windows = this.#leader.windows();
     const drainedAt =
       windows.length > 1 ? this.#leader.now() + this.#roundTripTicks : Number.NEGATIVE_INFINITY;
     for (const window of windows) window.#drainedAt = drainedAt;
@@ -137,6 +136,7 @@ export class SendWindow {
 
   /** Returns the round trip at which the window neither grows nor shrinks. */
   #targetTicks(delivery: Delivery): number {
+    // A long link gets a longer wait, because a window that is too small costs it most.
     // The shortest round trip may be one sync, and a message behind another may wait for two. It may also be the time of the smallest
     // message on a narrow link, where a loss would waste the further messages.
     const mayWaste = this.#isLossy && delivery.bytes <= 2 * this.#smallestBytes;
@@ -145,7 +145,10 @@ export class SendWindow {
     return this.#shortestTicks + this.#waitTicks + extraTicks;
   }
 
-  /** Returns the rate of the link itself, as far as this reply shows it. Distance and syncs hide that rate in a whole round trip. */
+  /**
+   * Returns the rate of the link itself, as far as this reply shows it. The bytes of a whole round trip understate that rate, because the
+   * link is idle while a small window travels or waits for a sync. The window would then need many round trips to grow.
+   */
   #burstRate({ bytes, messages, sentAt, awaitsDisk }: Delivery, now: number): number {
     const earlier = this.#replies.filter(({ at }) => at > sentAt);
     this.#replies = [...earlier, { bytes, at: now }];
