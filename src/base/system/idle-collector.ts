@@ -24,6 +24,7 @@ const MIN_CHANGE_FACTOR = 1.1;
 const COLLECTIONS = 3;
 
 let collectionsLeft = 0;
+let notedGarbageBytes = 0;
 
 const isMuchMore = (bytes: number, than: number): boolean =>
   bytes > MIN_CHANGE_FACTOR * than + MIN_CHANGE_BYTES;
@@ -47,8 +48,9 @@ export function collectWhenIdle(checkMs = CHECK_MS): void {
     const bytes = heldBytes();
     lowestBytes = Math.min(lowestBytes, bytes);
     if (isMuchMore(bytes, lowestBytes)) collectionsLeft = COLLECTIONS;
-    if (isIdle && collectionsLeft > 0) {
-      collectionsLeft--;
+    if ((isIdle && collectionsLeft > 0) || isMuchMore(bytes + notedGarbageBytes, bytes)) {
+      collectionsLeft = Math.max(0, collectionsLeft - 1);
+      notedGarbageBytes = 0;
       // This starts an incremental collection. `gc()` would stop a node with a large heap for so long that it loses its leadership.
       await tryStep('vm.measureMemory', hasFailed, () => measureMemory({ execution: 'eager' }));
       await tryStep('node:ffi', hasFailed, trimMalloc);
@@ -74,6 +76,11 @@ async function tryStep(
     if (Atomics.exchange(hasFailed, place, 1) === 1) return;
     process.emitWarning(`${name} has failed, so raftkv returns less memory while it is idle: ${error}`);
   }
+}
+
+/** Counts garbage that only a full collection frees, and whose size V8 does not know. Even a busy thread then collects it in time. */
+export function noteGarbage(bytes: number): void {
+  notedGarbageBytes += bytes;
 }
 
 /** Returns a function to which a store reports the size of its data. A deletion leaves garbage although the heap does not grow. */

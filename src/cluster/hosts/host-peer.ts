@@ -51,6 +51,10 @@ export class HostPeer {
     return this.#lostFrames;
   }
 
+  get connections(): Iterable<LinkConnection> {
+    return this.#lanes.values();
+  }
+
   /** Instance id of the process at the other end. Null if no connection is open. */
   get instance(): string | null {
     const [first] = this.#lanes.values();

@@ -7,7 +7,8 @@
  *
  * @module
  */
-import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
+import { noteGarbage } from '../../base/system/idle-collector.ts';
 import type { ReportNotice } from './host-notices.ts';
 import { isLastReport, joinHostReports } from './host-report.ts';
 import { LinkError } from './link-error.ts';
@@ -15,6 +16,8 @@ import { MAX_PAYLOAD_BYTES, objectIn } from './wire.ts';
 
 /** Deflate can refer this far back. */
 const DICTIONARY_BYTES = 32 * 1024;
+/** Each call of zlib leaves a native object with its output buffer and a copy of the dictionary. */
+const GARBAGE_BYTES = constants.Z_DEFAULT_CHUNK + DICTIONARY_BYTES;
 /** zlib takes no empty dictionary. */
 const FIRST_DICTIONARY = Buffer.from('{}');
 
@@ -47,6 +50,7 @@ export class ReportChannel {
   flush(): void {
     if (this.#waiting === null) return;
     const text = Buffer.from(JSON.stringify(this.#waiting));
+    noteGarbage(GARBAGE_BYTES);
     if (!this.#send('report', deflateRawSync(text, { dictionary: this.#sentTexts }))) return;
     this.#waiting = null;
     this.#sentTexts = extended(this.#sentTexts, text);
@@ -73,6 +77,7 @@ export class ReportChannel {
   }
 
   #unpack(payload: Buffer): Buffer {
+    noteGarbage(GARBAGE_BYTES);
     try {
       return inflateRawSync(payload, { dictionary: this.#receivedTexts, maxOutputLength: MAX_PAYLOAD_BYTES });
     } catch {

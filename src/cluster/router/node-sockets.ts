@@ -21,6 +21,8 @@ export interface SocketSettings {
   readonly secret: Uint8Array;
   readonly acceptedSecrets: readonly Uint8Array[];
   readonly tls: SocketTls | null;
+  /** Timeout of a connection without incoming data. */
+  readonly silenceMs: number;
 }
 
 /** One run of a node on another host that this host has admitted. */

@@ -41,6 +41,29 @@ function afterBurst(start: string, collections: number): readonly string[] {
 test('an idle thread frees its garbage, keeps its optimized code, and prints no warning', () =>
   assert.equal(afterBurst('replaceMemoryReducer(); collectWhenIdle(50)', 3), ['optimized', '']));
 
+test('a thread that is never idle frees what its compressed reports leave behind', () => {
+  const program = `import { collectWhenIdle, replaceMemoryReducer } from '${MODULE}';
+    import { ReportChannel } from '${new URL('../../../src/cluster/hosts/report-channel.ts', import.meta.url)}';
+    import { constants } from 'node:perf_hooks';
+    import { deflateRawSync } from 'node:zlib';
+    replaceMemoryReducer();
+    collectWhenIdle(20);
+    let isCollected = false;
+    const isFull = ({ detail }) => detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
+    const [channel, report] = [new ReportChannel(() => true), deflateRawSync('{}')];
+    for (let count = 0; count < 400; count++) channel.receive(report);
+    new PerformanceObserver(list => (isCollected ||= list.getEntries().some(isFull))).observe({ type: 'gc' });
+    while (!isCollected) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30);
+      await new Promise(setImmediate);
+    }
+    console.log('collected');
+    process.exit();`;
+  const words = [...THREAD_FLAGS, '--no-memory-reducer', '--input-type=module', '-e', program];
+  const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', timeout: HANG_MS });
+  assert.equal([stdout, stderr], ['collected\n', '']);
+});
+
 const BROKEN_STEPS = {
   'node:ffi': "process.getBuiltinModule = () => ({ dlopen() { throw new TypeError('changed'); } })",
   'vm.measureMemory': `process.getBuiltinModule('node:vm').measureMemory = async () => { gc(); throw new Error('changed'); };

@@ -36,7 +36,14 @@ async function endOf(node: number, tls: SocketSettings['tls']) {
     onUnreached: () => {},
   });
   const own = { node, host: '127.0.0.1', run: `run ${node}`, generation: node + 1 };
-  const port = await sockets.listen({ ...own, port: 0, secret: Buffer.alloc(0), acceptedSecrets: [], tls });
+  const port = await sockets.listen({
+    ...own,
+    port: 0,
+    secret: Buffer.alloc(0),
+    acceptedSecrets: [],
+    tls,
+    silenceMs: DEFAULT_LINK_TIMES.silenceMs,
+  });
   /** Sends to node 2. */
   const send = (kind: MessageKind = 'RequestVote', body = new Uint8Array(1)): boolean =>
     sockets.forward({

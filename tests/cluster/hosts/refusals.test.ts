@@ -185,6 +185,7 @@ function letIn(): Promise<LinkConnection> {
         lane: 'log',
         secret: Buffer.from(SECRET),
         times: DEFAULT_LINK_TIMES,
+        connectionsTo: () => [],
         queuedBytes: DEFAULT_QUEUED_BYTES,
         versions: () => ({ newest: NEWEST_LEVEL, oldest: NEWEST_LEVEL }),
         ownIdentity: () => identityOf(C),
