@@ -202,6 +202,7 @@ async function benchTargets(all: BenchFlags): Promise<void> {
     benchDrops,
     benchIdle,
     benchScaling,
+    benchMemory,
   ];
   for (const mode of [...ofServers, benchWarmSeries, benchModel, benchTestStore, benchTui]) await mode(all);
 }

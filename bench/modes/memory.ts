@@ -1,124 +1,112 @@
 /**
- * Measures the memory that a node needs for keys and elements beyond their own bytes. `--readme` writes the table into docs/operate/sizing.md.
+ * Compares the memory of common shapes of data with Redis 8. `--readme` writes the table into docs/operate/sizing.md.
  *
- * The commands run on a state machine in this process. The figure is the growth of the heap and of the buffers after a full collection, so it
- * does not depend on the load of the machine.
+ * The commands run on a state machine in this process. The figure is the growth of the heap and of the buffers after a full collection. For Redis,
+ * it is the growth of `used_memory`. Neither depends on the load of the machine.
  *
  * @module
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ClientConnection, connect, plain } from '../../src/base/client/index.ts';
+import { collectGarbage } from '../../src/base/system/collect-garbage.ts';
 import { threadMemory } from '../../src/cluster/common/threads/thread-memory.ts';
-import { appendCommand } from '../../src/store/kv/admission.ts';
-import { AppliedState } from '../../src/store/kv/applied-state.ts';
-import { stampTime } from '../../src/store/kv/batch/batch.ts';
-import { BatchBuilder } from '../../src/store/kv/batch/batch-builder.ts';
-import { commandNamed } from '../../src/store/kv/commands/all-commands.ts';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.ts';
-import { StateMachine } from '../../src/store/kv/state-machine.ts';
-import { DATABASE_COUNT, Databases } from '../../src/store/kv/store/databases.ts';
+import { isErrorReply } from '../../src/store/kv/replies/reply.ts';
+import type { StateMachine } from '../../src/store/kv/state-machine.ts';
+import { serverOf } from '../../tests/store/kv/redis-process.ts';
+import { Replica } from '../../tests/store/kv/replica.ts';
 import type { BenchFlags } from '../flags.ts';
+import { SHAPES, type Shape } from '../loads/memory-shapes.ts';
 import { describeMachine } from '../machine.ts';
+import { startRedis } from '../peers/redis-server.ts';
 import { writeIntoReadme } from '../readme.ts';
 import { keepResult, say } from '../results.ts';
 
-/** Length of every key, value, member and field. */
-const TEXT_BYTES = 10;
-const STRING_KEYS = 400_000;
-const SMALL_COLLECTIONS = 50_000;
-const LARGE_COLLECTIONS = 200;
-const LARGE_ELEMENTS = 1_500;
-const BATCH_COMMANDS = 500;
+const ADDED_AT_ONCE = 100;
+const REPLY_WITHIN_MS = 60_000;
+/** Redis finishes the growth of its tables in the background. */
+const REHASH_MS = 500;
+/** The memory of a buffer is freed some time after its collection. */
+const FREED_WITHIN_MS = 200;
 
-interface Kind {
-  readonly name: string;
-  readonly isCollection: boolean;
-  /** Number of texts in one element. */
-  readonly texts: number;
-  /** Returns the command that adds one element. */
-  readonly add: (key: string, text: string, index: number) => readonly string[];
-}
-
-const KINDS: readonly Kind[] = [
-  { name: 'string', isCollection: false, texts: 1, add: (key, text) => ['set', key, text] },
-  {
-    name: 'string with a TTL',
-    isCollection: false,
-    texts: 1,
-    add: (key, text) => ['set', key, text, 'ex', '3600'],
-  },
-  { name: 'list', isCollection: true, texts: 1, add: (key, text) => ['rpush', key, text] },
-  { name: 'hash', isCollection: true, texts: 2, add: (key, text) => ['hset', key, text, text] },
-  { name: 'set', isCollection: true, texts: 1, add: (key, text) => ['sadd', key, text] },
-  {
-    name: 'sorted set',
-    isCollection: true,
-    texts: 1,
-    add: (key, text, index) => ['zadd', key, `${index}.5`, text],
-  },
-  { name: 'stream', isCollection: true, texts: 2, add: (key, text) => ['xadd', key, '*', text, text] },
-];
-
-const textOf = (letter: string, number: number): string =>
-  letter + String(number).padStart(TEXT_BYTES - 1, '0');
-
-function filled(kind: Kind, keys: number, elements: number): StateMachine {
-  const state = new AppliedState(new Databases(DATABASE_COUNT));
-  state.level = NEWEST_LEVEL;
-  const machine = new StateMachine(state);
-  const builder = new BatchBuilder();
-  for (let at = 0; at < keys * elements;) {
-    for (const end = Math.min(at + BATCH_COMMANDS, keys * elements); at < end; at++) {
-      const [name = '', ...args] = kind.add(textOf('k', Math.floor(at / elements)), textOf('v', at), at);
-      const command = commandNamed(name);
-      if (command === undefined) throw new Error(`there is no command ${name}`);
-      appendCommand(builder, command, args);
-    }
-    const index = machine.lastApplied + 1;
-    const data = builder.finish(1, 1, index, NEWEST_LEVEL);
-    stampTime(data, Date.now());
-    machine.apply(index, 1, data, Number.POSITIVE_INFINITY);
+function* batchesOf({ count, add }: Shape): Generator<readonly (readonly string[])[]> {
+  for (let first = 0; first < count; first += ADDED_AT_ONCE) {
+    const commands = Array.from({ length: ADDED_AT_ONCE }, (_, at) => add(first + at)).flat();
+    yield commands.map(words => words.map(String));
   }
-  return machine;
 }
 
 async function usedBytes(): Promise<number> {
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as () => void;
-  // The memory of a buffer is freed some time after its collection.
-  for (let round = 0; round < 3; round++) {
-    collect();
-    await nextTurn();
+  for (let round = 0; round < 2; round++) {
+    collectGarbage();
+    await sleep(FREED_WITHIN_MS);
   }
   return threadMemory().usedBytes;
 }
 
-/** Returns the bytes that one key with its elements needs beyond its texts. */
-async function overheadOf(kind: Kind, keys: number, elements: number): Promise<number> {
-  const before = await usedBytes();
-  const machine = filled(kind, keys, elements);
-  const grown = (await usedBytes()) - before;
-  // This use also keeps the machine alive during the measurement.
-  if (machine.keyCount !== keys)
-    throw new Error(`${kind.name}: ${machine.keyCount} of ${keys} keys were stored`);
-  return grown / keys - TEXT_BYTES * (1 + elements * kind.texts);
+function filled(shape: Shape): StateMachine {
+  const replica = new Replica();
+  for (const commands of batchesOf(shape)) {
+    const error = replica.runAll(commands).find(isErrorReply);
+    if (error !== undefined) throw new Error(`${shape.name}: ${error.text}`);
+  }
+  return replica.machine;
+}
+
+/** Measures all shapes before Redis gets a command, and keeps all machines. Otherwise the engine could free earlier data during a measurement. */
+async function measureOwn(): Promise<readonly { shape: Shape; bytes: number; countedBytes: number }[]> {
+  const measured = [];
+  let before = await usedBytes();
+  for (const shape of SHAPES) {
+    const machine = filled(shape);
+    const after = await usedBytes();
+    measured.push({ shape, machine, bytes: (after - before) / shape.count });
+    before = after;
+  }
+  return measured.map(({ shape, machine, bytes }) => ({ shape, bytes, countedBytes: machine.byteSize / shape.count }));
+}
+
+const infoField = async (redis: ClientConnection, name: string): Promise<string> =>
+  new RegExp(`^${name}:(\\S+)`, 'm').exec(String(plain(await redis.command(['INFO']))))?.[1] ?? '';
+
+async function measureRedis(redis: ClientConnection, shape: Shape): Promise<number> {
+  for (const commands of batchesOf(shape)) await Promise.all(commands.map(words => redis.command(words)));
+  await sleep(REHASH_MS);
+  const full = Number(await infoField(redis, 'used_memory'));
+  await redis.command(['FLUSHALL', 'SYNC']);
+  return (full - Number(await infoField(redis, 'used_memory'))) / shape.count;
 }
 
 export async function benchMemory(flags: BenchFlags): Promise<void> {
-  const rows: { readonly name: string; readonly key: number; readonly element: number | null }[] = [];
-  for (const kind of KINDS) {
-    const key = await overheadOf(kind, kind.isCollection ? SMALL_COLLECTIONS : STRING_KEYS, 1);
-    const large = kind.isCollection ? await overheadOf(kind, LARGE_COLLECTIONS, LARGE_ELEMENTS) : null;
-    const element = large === null ? null : Math.round((large - key) / (LARGE_ELEMENTS - 1));
-    rows.push({ name: kind.name, key: Math.round(key), element });
+  const program = serverOf(8);
+  if (program === null) {
+    say('memory: skipped, because it needs Redis 8 as redis-server or redis-server-8');
+    return;
   }
-  const table = [
-    '| value | bytes per key | per further element |',
-    '|---|---|---|',
-    ...rows.map(({ name, key, element }) => `| ${name} | ${key} | ${element ?? '–'} |`),
-  ].join('\n');
-  process.stdout.write(`${flags.json ? JSON.stringify(rows) : table}\n`);
+  const server = await startRedis(flags.port, { appendonly: 'no' }, program);
+  try {
+    using redis = await connect({ host: '127.0.0.1', port: flags.port, timeoutMs: REPLY_WITHIN_MS });
+    await compare(redis, flags);
+  } finally {
+    await server.stop();
+  }
+}
+
+async function compare(redis: ClientConnection, flags: BenchFlags): Promise<void> {
+  const rows = [];
+  const version = await infoField(redis, 'redis_version');
+  const lines = [`| shape | bytes | counted | Redis ${version} | ÷ Redis |`, '|---|---|---|---|---|'];
+  for (const { shape, bytes, countedBytes } of await measureOwn()) {
+    const { name, bounds } = shape;
+    const redisBytes = await measureRedis(redis, shape);
+    const value = bytes / redisBytes;
+    const shown = value.toFixed(1);
+    rows.push({ name, bytes, countedBytes, redisBytes });
+    lines.push(`| ${[name, ...[bytes, countedBytes, redisBytes].map(Math.round), shown].join(' | ')} |`);
+    if (bounds !== undefined)
+      flags.targets.add({ measure: `memory ÷ Redis, ${name}`, value, shown, better: 'lower', ...bounds });
+  }
+  const table = lines.join('\n');
+  process.stdout.write(`${flags.json ? JSON.stringify(rows) : `${table}\n\n${flags.targets.table()}`}\n`);
   if (flags.readme) writeIntoReadme('memory', `${describeMachine()}\n\n${table}`);
   say(`kept in ${keepResult('memory', rows)}`);
 }

@@ -22,8 +22,9 @@ interface Server {
 export async function startRedis(
   port: number,
   settings: Readonly<Record<string, string>> = {},
+  program?: string,
 ): Promise<Peer> {
-  const { child, stop } = await startServer(port, settings);
+  const { child, stop } = await startServer(port, settings, program);
   return { name: 'redis', pids: [child.pid], port, protocol: 'resp', stop };
 }
 
@@ -46,7 +47,11 @@ export async function startReplicatedRedis(port: number): Promise<Peer> {
   return { name: 'replicated', pids: servers.map(({ child }) => child.pid), port, protocol: 'resp', stop };
 }
 
-async function startServer(port: number, more: Readonly<Record<string, string>>): Promise<Server> {
+async function startServer(
+  port: number,
+  more: Readonly<Record<string, string>>,
+  program = 'redis-server',
+): Promise<Server> {
   const scratch = scratchFolder('redis');
   const settings = {
     port: String(port),
@@ -62,7 +67,7 @@ async function startServer(port: number, more: Readonly<Record<string, string>>)
   };
   try {
     const child = await startChild({
-      command: 'redis-server',
+      command: program,
       args: Object.entries(settings).flatMap(([name, value]) => [`--${name}`, ...value.split(' ')]),
       readyText: /Ready to accept connections/,
       readyWithinMs: 15_000,

@@ -67,3 +67,6 @@ export function keyTooLong(bytes: number, limits: Limits): ErrorReply {
 export function valueTooLong(bytes: number, limits: Limits): ErrorReply {
   return limitError(`ERR value of ${bytes} bytes exceeds the limit of ${limits.valueBytes} bytes`);
 }
+
+/** Memory of the open collections of all databases. The running command may open more, and they close before the next command. */
+export const OPEN_BYTES = 4 * 1024 * 1024;

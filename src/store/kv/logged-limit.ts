@@ -1,7 +1,7 @@
 /**
  * What the log says about the data limit. It survives restarts and travels in snapshots, so all nodes derive the same limit from it.
  *
- * No command reads this state, and the hash leaves it out. A node reads it to write the limit into the header of its next batch.
+ * No command in the log reads this state, and the hash leaves it out. A node reads it to write the limit into the header of its next batch.
  *
  * @module
  */

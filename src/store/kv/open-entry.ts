@@ -69,15 +69,17 @@ export class OpenEntry {
 
   /** Executes records until the entry ends, or until they have taken the time of `pauseSteps` steps of Lua. */
   execute(pauseSteps: number): void {
-    const { context } = this.#state;
+    const { context, databases } = this.#state;
     this.#state.enterBatch(this.batch.header, this.#seed);
     context.stepsSincePause = 0;
+    databases.shared.isPaused = false;
     this.#tidy();
     while (!this.isFinished && context.stepsSincePause < pauseSteps) {
       if (this.#steps !== null) this.#step(this.#steps);
       else if (this.#isFull) this.deferRest();
       else this.#beginRecords(pauseSteps);
     }
+    databases.shared.isPaused = this.#steps !== null;
     this.#state.lookahead.forget();
     this.#seed = context.seed;
   }

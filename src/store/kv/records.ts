@@ -11,9 +11,10 @@ import { INLINE_BYTES_MAX, shrinkable, WORDS_AT_ONCE } from '../thresholds.ts';
 import type { AppliedState } from './applied-state.ts';
 import { assert } from './assert.ts';
 import { isGroup, OPCODE_GROUP_ACROSS, OPCODE_ONCE } from './batch/batch.ts';
-import type { ByteReader } from './bytes/byte-reader.ts';
+import { ByteReader } from './bytes/byte-reader.ts';
 import { commandOfOpcode } from './commands/all-commands.ts';
 import { SELECT } from './commands/databases.ts';
+import { HASH_COMMANDS } from './commands/hashes/hashes.ts';
 import { KEY_COMMANDS } from './commands/keys.ts';
 import { isWaitOpcode, OPCODE_PREPARE, OPCODE_RETURN } from './commands/log-commands.ts';
 import { NO_SESSION, RESULT_FORGOTTEN } from './commands/raft-commands.ts';
@@ -26,7 +27,7 @@ import { belowCeiling, growthCeiling } from './execution/growth-ceiling.ts';
 import { firstStep, isSteps } from './execution/steps.ts';
 import { mayGrow } from './growth.ts';
 import { KvError } from './kv-error.ts';
-import { FULL_ONCE_LEVEL } from './level.ts';
+import { FULL_ONCE_LEVEL, PACKED_LEVEL } from './level.ts';
 import { NOT_LOOKED_AT } from './lookahead.ts';
 import { addIntegers, parseInteger } from './numbers/integer.ts';
 import { level5Refusal } from './old-levels/level-5-refusals.ts';
@@ -36,6 +37,8 @@ import type { ExecutionProgress } from './progress.ts';
 import { DATA_FULL, transactionAborted, WRONG_TYPE, wrongArity } from './replies/error-replies.ts';
 import { isLimitError } from './replies/limit-errors.ts';
 import { type ErrorReply, NIL, NULL_ARRAY, OK, type Reply } from './replies/reply.ts';
+import { NO_REF } from './store/entry-log.ts';
+import { packFields } from './store/pack-texts.ts';
 import { RollbackLog } from './store/rollback-log.ts';
 import { KEPT_DEADLINE } from './store/store.ts';
 import { TextBytes } from './store/text-bytes.ts';
@@ -48,7 +51,8 @@ shrinkable(size => {
 });
 
 function opcodeOf(name: string): number {
-  const command = [...STRING_COMMANDS, ...COUNTER_COMMANDS, ...KEY_COMMANDS].find(each => each.name === name);
+  const rows = [...STRING_COMMANDS, ...COUNTER_COMMANDS, ...KEY_COMMANDS, ...HASH_COMMANDS];
+  const command = rows.find(each => each.name === name);
   assert(command !== undefined, 'a plain command has a row');
   return command.opcode;
 }
@@ -59,6 +63,7 @@ const INCR = opcodeOf('incr');
 const MSET = opcodeOf('mset');
 const DEL = opcodeOf('del');
 const UNLINK = opcodeOf('unlink');
+const HSET = opcodeOf('hset');
 
 const digits = new TextBytes();
 
@@ -302,6 +307,7 @@ export class Records {
       const opcode = reader.u16();
       words += 1 + reader.textCount;
       context.select(selected);
+      context.databases.closeCold();
       // Below level 6, all scripts of a transaction shared the steps of one script.
       if (!isAtomic) context.scriptLimits = { ...limits, steps: sharedSteps };
       const before = context.stepsSincePause;
@@ -364,6 +370,7 @@ function executePlain(
   if (opcode === MSET) return hasShortPairs(view, at) ? putPairs(context, data, view, at) : NOT_PLAIN;
   if (opcode === DEL || opcode === UNLINK)
     return databases.shared.waited?.hasGaps === true ? NOT_PLAIN : removeKeys(context, data, view, at);
+  if (opcode === HSET) return createHash(context, data, view, at, hash);
   if (opcode !== SET && opcode !== GET && opcode !== INCR) return NOT_PLAIN;
   const words = view.getUint32(at + 2, true);
   const keyStart = at + 10;
@@ -387,6 +394,25 @@ function executePlain(
   return sum;
 }
 
+/** Executes an HSET that creates a small hash. A log of sessions consists mostly of these, so they decide the time of a restart. */
+function createHash(
+  { store, isAtomic }: Context,
+  data: Uint8Array,
+  view: DataView,
+  at: number,
+  hash: number,
+): number | typeof NOT_PLAIN {
+  const words = view.getUint32(at + 2, true);
+  if (store.table.index.candidate(hash) !== NO_REF || words % 2 === 0 || !isAtomic) return NOT_PLAIN;
+  const keyStart = at + 10;
+  const keyEnd = keyStart + view.getUint32(at + 6, true);
+  const size = words >>> 1;
+  const packed = packFields(size, new ByteReader(data, keyEnd, view), data);
+  if (packed === null) return NOT_PLAIN;
+  store.putPacked(hash, data, keyStart, keyEnd, packed);
+  return size;
+}
+
 /** Whether all keys and values of a command such as MSET are short. */
 function hasShortPairs(view: DataView, at: number): boolean {
   const words = view.getUint32(at + 2, true);
@@ -406,8 +432,11 @@ function refusalOf(
   args: readonly string[],
   isInGroup: boolean,
 ): ErrorReply | null {
-  const mayAdd = command.cost.amplifies === true && isGrowing(command, args);
-  return (mayAdd ? context.budget.growthRefusal(isInGroup) : null) ?? chargeWork(context, command, args);
+  const unpacks = command.cost.unpacks === true && context.level >= PACKED_LEVEL;
+  const mayAdd = (command.cost.amplifies === true || unpacks) && isGrowing(command, args);
+  return (
+    (mayAdd ? context.budget.growthRefusal(isInGroup || unpacks) : null) ?? chargeWork(context, command, args)
+  );
 }
 
 /** Whether a full store refuses the first attempt of RAFT.ONCE. `reader` is at the words of the command, and stays there. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { OPEN_BYTES } from '../kv/limits.ts';
 import type { RaftId } from '../raft/types/ids.ts';
 import { NodeError } from './node-error.ts';
 import type { NodeIndex } from './peer-id.ts';
@@ -96,6 +97,8 @@ export interface DriverLimits {
    * whole state again.
    */
   readonly largeStateBytes: number;
+  /** Memory of the small collections that commands have used lately. The others are packed. */
+  readonly openCollectionBytes: number;
   /** Number of entries that stay in the log behind a snapshot, for slow followers. */
   readonly logTailEntries: number;
   /** The same limit in bytes. A follower that lacks more gets a snapshot sooner. */
@@ -134,6 +137,7 @@ export const DEFAULT_DRIVER_LIMITS: DriverLimits = {
   snapshotLogEntries: 100_000,
   snapshotSteps: 100_000_000,
   largeStateBytes: 32 * 1024 * 1024,
+  openCollectionBytes: OPEN_BYTES,
   logTailEntries: 5_000,
   logTailBytes: 32 * 1024 * 1024,
   snapshotChunkBytes: 256 * 1024,

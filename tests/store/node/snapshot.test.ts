@@ -149,6 +149,17 @@ test('a batch under way on the receiver runs once, although a snapshot replaces 
   assert.is(cluster.get(old, 'n'), '1');
 });
 
+test('the log after a snapshot of small hashes stays near the size of that snapshot', () => {
+  const cluster = new Cluster({ size: 1, seed: 48, limits: { ...LIMITS, largeStateBytes: 20_000 } });
+  cluster.awaitLeader();
+  // Hashes with a field TTL take thirty times as many bytes in memory as in a snapshot.
+  for (let i = 0; i < 600; i++)
+    cluster.execute(0, ['hsetex', `k${i % 200}`, 'ex', '999', 'fields', '1', 'field', 'value']);
+  cluster.run(500);
+  const { applied, snapshotIndex } = cluster.driver(0).status().raft;
+  assert.ok(applied - snapshotIndex < 300, `snapshot at ${snapshotIndex} of ${applied}`);
+});
+
 test('a large state is not written again for a few changes', () => {
   const cluster = new Cluster({ size: 1, seed: 48, limits: { ...LIMITS, largeStateBytes: 20_000 } });
   cluster.awaitLeader();

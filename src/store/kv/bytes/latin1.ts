@@ -1,5 +1,5 @@
 /**
- * Converts bytes to texts with one character per byte.
+ * Converts between bytes and texts with one character per byte.
  *
  * @module
  */
@@ -25,6 +25,16 @@ export function textOf(bytes: Uint8Array, start: number, end: number): string {
   return end - start > SHORT_BYTES
     ? latin1Slice.call(bytes, start, end)
     : shortText(bytes, start, end - start);
+}
+
+/** Length up to which a loop writes a text faster than a call into the engine. */
+const SHORT_WRITE_BYTES = 32;
+
+/** Writes `source` to `to` from position `at` on. `to` must have room for it. */
+export function writeText(source: string, to: Uint8Array, at: number): void {
+  const { length } = source;
+  if (length > SHORT_WRITE_BYTES) latin1Write.call(to, source, at, length);
+  else for (let i = 0; i < length; i++) to[at + i] = source.charCodeAt(i);
 }
 
 /** Length from which the engine keeps a part of a string as a reference to the whole string. */

@@ -8,7 +8,7 @@ import type { Begin, Command, Context, PausingReply } from '../execution/command
 import { BY_ARGUMENTS, COPYING, MEMORY_ESTIMATE, RENAMING, sizedBelowLevel4 } from '../execution/costs.ts';
 import { ALL_KEYS, ONE_KEY, TWO_KEYS } from '../execution/key-places.ts';
 import { firstStep, inSteps } from '../execution/steps.ts';
-import { DATA_COST_LEVEL, FIRST_LEVEL, REDIS_8_LEVEL } from '../level.ts';
+import { FIRST_LEVEL, REDIS_8_LEVEL } from '../level.ts';
 import { parseInteger } from '../numbers/integer.ts';
 import { firstEstimate } from '../old-levels/first-estimate.ts';
 import { LONG_ELEMENTS, STEP_ELEMENTS } from '../pausing.ts';
@@ -23,7 +23,7 @@ import {
 } from '../replies/error-replies.ts';
 import { type ErrorReply, error, NIL, OK, type Reply, simple } from '../replies/reply.ts';
 import { NO_DEADLINE } from '../store/entry.ts';
-import { DEADLINE_OVERHEAD, extraMemoryOfValue, KEY_OVERHEAD, memoryOfValue } from '../store/memory-bytes.ts';
+import { countedBytesOf, DEADLINE_OVERHEAD, KEY_OVERHEAD } from '../store/memory-bytes.ts';
 import { LISTPACK_ELEMENTS, LISTPACK_LIST_BYTES, LISTPACK_TEXT } from '../values/encoding-limits.ts';
 import { type CollectionValue, copyOf, typeOf, VALUE_TYPES, type Value } from '../values/value-types.ts';
 import { databaseIn } from './databases.ts';
@@ -194,8 +194,7 @@ function memory(context: Context, args: readonly string[]): Reply {
   if (entry === undefined) return NIL;
   if (context.level === FIRST_LEVEL) return firstEstimate(entry);
   const deadline = entry.deadlineMs === NO_DEADLINE ? 0 : DEADLINE_OVERHEAD;
-  const extra = context.level >= DATA_COST_LEVEL ? extraMemoryOfValue(entry.value) : 0;
-  return KEY_OVERHEAD + deadline + key.length + memoryOfValue(entry.value) + extra;
+  return KEY_OVERHEAD + deadline + key.length + countedBytesOf(entry.value, context.level);
 }
 
 const reads = { access: 'read', family: 'generic' } as const;

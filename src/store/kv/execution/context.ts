@@ -14,6 +14,7 @@ import {
   levelOfOpcode,
   MICROSECOND_LEVEL,
   NEWEST_LEVEL,
+  PACKED_LEVEL,
   PORTABLE_MATH_LEVEL,
   REDIS_8_LEVEL,
   UNIX_TIME_LEVEL,
@@ -130,7 +131,8 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   dataBytesAt(level: number): number {
     const { databases, sessions, scripts } = this;
     const bytes = databases.byteSize + sessions.byteSize + scripts.byteSize;
-    return level < DATA_COST_LEVEL ? bytes : bytes + this.extraBytes;
+    if (level < DATA_COST_LEVEL) return bytes;
+    return bytes + this.extraBytes - (level < PACKED_LEVEL ? 0 : databases.savedBytes);
   }
 
   /** What `DATA_COST_LEVEL` adds to the size of the data. */
@@ -141,6 +143,11 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   /** Limit on the bytes that one command may collect from other keys. */
   get maxResultBytes(): number {
     return this.isBounded ? maxResultBytes(this.dataBytes) : Number.POSITIVE_INFINITY;
+  }
+
+  /** The data limit of the batch. A read takes the last limit in the log, because no other replica has to agree with it. */
+  get dataLimitBytes(): number {
+    return this.databases.shared.tally.isReading ? this.loggedLimit.lastLimitBytes : this.budget.limitBytes;
   }
 
   /** Whether a new consumer group, consumer, library or function may not have this name. */

@@ -78,7 +78,7 @@ export const ORDERED_WRITE = weighted(10, BY_ARGUMENTS);
 /** The key is placed in the order of the deadlines. */
 export const KEY_EXPIRY = weighted(6, BY_ARGUMENTS);
 /** Each field is also placed in the order of the deadlines. */
-export const FIELD_EXPIRY = sizedBelowLevel4(weighted(20, BY_ARGUMENTS));
+export const FIELD_EXPIRY: Cost = { ...sizedBelowLevel4(weighted(20, BY_ARGUMENTS)), unpacks: true };
 
 /** A short call can create a long string, as with SETBIT. It copies a page, or all of a short string. */
 export const PATCH: Cost = { ...BY_ARGUMENTS, amplifies: true, weight: 16 };

@@ -113,6 +113,11 @@ export class EntryBudget {
     return this.#limit.isFull;
   }
 
+  /** Infinity if the store has no limit. */
+  get limitBytes(): number {
+    return this.#limit.bytes || Number.POSITIVE_INFINITY;
+  }
+
   get entryDataBytes(): number {
     return this.#entryDataBytes;
   }

@@ -5,8 +5,9 @@
  * @module
  */
 import { hasTwoForms, inOldForm, LISTPACK_OF_TWO_FORMS_BYTES, readListpack } from '../bytes/listpack.ts';
+import type { StreamEntry } from '../values/stream/packed-entries.ts';
 import { FIRST_ID } from '../values/stream/stream-id.ts';
-import { type StreamEntry, StreamNode } from '../values/stream/stream-node.ts';
+import { StreamNode } from '../values/stream/stream-node.ts';
 import { StreamValue } from '../values/stream/stream-value.ts';
 import { Crc64 } from './crc64.ts';
 import { RdbReader } from './rdb-reader.ts';

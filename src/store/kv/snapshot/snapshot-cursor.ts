@@ -38,6 +38,7 @@ import {
   writeRecord,
   writeSession,
 } from './snapshot-format.ts';
+import { writePacked } from './snapshot-packed.ts';
 import { writeString } from './snapshot-strings.ts';
 
 const SECTION_BYTES_START = 4 * 1024;
@@ -196,8 +197,8 @@ export class SnapshotCursor {
     const { table, number } = this.#current;
     const slot = --this.#remaining;
     if (table.captured.has(slot)) return;
-    const value = table.collectionAt(slot);
-    if (value === null) this.#writeString(table, slot, number);
+    const value = objectAt(table, slot);
+    if (value === null) this.#writeWhole(table, slot, number);
     else {
       this.#open = this.#openCollection(table, slot, value, number);
       if (!this.#open.isFrozen) return;
@@ -283,9 +284,9 @@ export class SnapshotCursor {
   }
 
   #writeAsItIs(table: KeyTable, slot: number, database: number): void {
-    const value = table.collectionAt(slot);
+    const value = objectAt(table, slot);
     if (value === null) {
-      this.#writeString(table, slot, database);
+      this.#writeWhole(table, slot, database);
       return;
     }
     const collection = this.#openCollection(table, slot, value, database);
@@ -293,9 +294,14 @@ export class SnapshotCursor {
     else while (this.#writePart(collection)) this.#cutSection();
   }
 
-  #writeString(table: KeyTable, slot: number, database: number): void {
+  /** Writes a string or a packed collection. */
+  #writeWhole(table: KeyTable, slot: number, database: number): void {
     this.#enter(database);
     const ref = table.slots.get(slot);
+    if (table.hasPackedBytes(ref)) {
+      writePacked(this.#out, table, slot);
+      return;
+    }
     const text = table.objectOf(ref);
     const pages = table.pagesOf(ref)?.pages();
     if (typeof text !== 'string' || (text.length <= LONG_TEXT && pages === undefined)) {
@@ -395,6 +401,10 @@ export class SnapshotCursor {
     return new Uint8Array(chunk.buffer, chunk.byteOffset, size);
   }
 }
+
+/** Returns the collection in `slot` if only its object has the content. */
+const objectAt = (table: KeyTable, slot: number): CollectionValue | null =>
+  table.hasPackedBytes(table.slots.get(slot)) ? null : table.collectionAt(slot);
 
 const frozenTextsOf = (value: Collection) => value.frozenTexts?.();
 

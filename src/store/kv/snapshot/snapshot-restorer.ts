@@ -12,7 +12,9 @@ import { KvError } from '../kv-error.ts';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../level.ts';
 import type { Session } from '../sessions.ts';
 import { DATABASE_COUNT } from '../store/databases.ts';
-import { beginLoad, loadEntry, loadText, type StoredEntry } from '../store/loading.ts';
+import { beginLoad, loadEntry, loadPacked, loadText, type StoredEntry } from '../store/loading.ts';
+import { packTexts } from '../store/pack-texts.ts';
+import { packedTypeNumbered } from '../store/packed-value.ts';
 import { hashBytes, hashText } from '../values/content-hash.ts';
 import { type CollectionValue, collectionTypeNumbered, type STORED_TYPES } from '../values/value-types.ts';
 import { CollectionDigest, KeyDigest } from './key-digest.ts';
@@ -26,6 +28,12 @@ import {
   SNAPSHOT_MAGIC,
   type SnapshotHeader,
 } from './snapshot-format.ts';
+
+/** Sizes in a `collection` record: before the key, and after it. */
+const BEFORE_KEY_BYTES = 24;
+const AFTER_KEY_BYTES = 5;
+/** Size of an `elements` record without texts. */
+const NO_ELEMENTS_BYTES = RECORD_HEAD_BYTES + 8;
 
 interface OpenCollection {
   readonly head: EntryHead;
@@ -158,8 +166,11 @@ export class Restorer {
       if (left < this.#neededBytes) break;
       const end = at + this.#neededBytes;
       if (kind === RECORD.trailer) hashUpTo(at);
-      this.#readRecord(kind, input, data, end);
-      at = end;
+      if (kind !== RECORD.collection || !this.#readSmall(input, data, end)) {
+        input.moveTo(at + RECORD_HEAD_BYTES);
+        this.#readRecord(kind, input, data, end);
+      }
+      at = input.position;
     }
     hashUpTo(at);
     return at;
@@ -313,6 +324,35 @@ export class Restorer {
     }
     this.#count(loadText(this.#store, place, data, keyStart, keyEnd, valueStart, end));
     input.moveTo(end);
+  }
+
+  /**
+   * Reads a collection that can be packed without creating objects, if the next record is in `data` and has all its elements.
+   *
+   * @returns false if nothing was loaded. `#readRecord` then reads the records, and names any damage.
+   */
+  #readSmall(input: ByteReader, data: Uint8Array, end: number): boolean {
+    const keyStart = input.position + BEFORE_KEY_BYTES;
+    const keyEnd = end - AFTER_KEY_BYTES;
+    if (this.#header === null || this.#complete || this.#listener !== null) return false;
+    if (keyStart > keyEnd || end + NO_ELEMENTS_BYTES > data.length) return false;
+    const place = { slot: input.u32(), deadlineMs: input.f64(), version: input.f64() };
+    if (input.u32() !== keyEnd - keyStart) return false;
+    input.moveTo(keyEnd);
+    const type = packedTypeNumbered(input.u8());
+    const size = input.u32();
+    if (type === undefined || input.u8() !== RECORD.elements) return false;
+    const elementsEnd = end + RECORD_HEAD_BYTES + input.u32();
+    if (elementsEnd > data.length || input.u32() !== place.slot) return false;
+    if (input.u32() !== size * type.textsPerElement) return false;
+    const packed = packTexts(type, size, input, data, elementsEnd);
+    if (packed === null || input.position !== elementsEnd) return false;
+    const { length, contentHash } = packed;
+    this.#digest?.add(this.#store.database, place, hashBytes(data, keyStart, keyEnd), contentHash, -size);
+    this.#count(
+      this.#digest !== null || loadPacked(this.#store, place, data, keyStart, keyEnd, length, contentHash),
+    );
+    return true;
   }
 
   #readCollection(input: ByteReader): void {

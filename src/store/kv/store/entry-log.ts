@@ -7,9 +7,10 @@
  * ```
  * word 0  slot; -1: the entry was removed        5, 6  version
  *      1  length of the key in bytes                7  position in the expiry heap; -1: none
- *      2  flags, and from bit 4 on the length       8  key, value; padded to 8 bytes
+ *      2  flags, and from bit 5 on the length       8  key, value; padded to 8 bytes
  *         of the value or its object number
- *      3  content hash of a string, if `HASHED`
+ *      3  content hash of the value, if `HASHED`;
+ *         or the number of an open collection
  *      4  content hash of the key
  * ```
  *
@@ -17,8 +18,9 @@
  */
 import { shrinkable } from '../../thresholds.ts';
 import { violated } from '../assert.ts';
+import { writeText } from '../bytes/latin1.ts';
 import { chunkMemory } from './chunk-memory.ts';
-import { copyBytes, writeText } from './text-bytes.ts';
+import { copyBytes } from './text-bytes.ts';
 
 /** Reference that no entry has: the last unit of the last chunk is too short for an entry. */
 export const NO_REF = -1;
@@ -29,10 +31,14 @@ const NO_SLOT = -1;
 export const OBJECT = 1;
 /** Mask of the two flags that say whether the store's hash includes the entry (`store-hash.ts`). */
 export const COUNTING = 6;
-/** Flag: word 3 holds the hash of the current string. */
+/** Flag: word 3 holds the hash of the current string or packed collection. */
 export const HASHED = 8;
-const FLAGS = 15;
-export const FLAG_BITS = 4;
+/** Flag: the value is a packed collection (`packed-value.ts`). Without `HASHED`, the collection is open (`open-collections.ts`). */
+export const PACKED = 16;
+/** Mask of the flags that an entry lacks if its value is a string in the log. */
+export const NOT_INLINE = OBJECT | PACKED;
+const FLAGS = 31;
+export const FLAG_BITS = 5;
 
 /** Positions of the words of an entry, relative to `headerOf`. */
 const SLOT = 0;
@@ -185,6 +191,31 @@ export class EntryLog {
     this.#setWord(ref, VALUE, (object << FLAG_BITS) | (this.#word(ref, VALUE) & COUNTING) | OBJECT);
   }
 
+  isOpen(ref: number): boolean {
+    return (this.#word(ref, VALUE) & (PACKED | HASHED)) === PACKED;
+  }
+
+  /** Valid only for an open collection. */
+  openNumberOf(ref: number): number {
+    return this.#word(ref, VALUE_HASH);
+  }
+
+  /** Makes the value an open collection. The entry keeps its bytes, so a read moves no entry. */
+  setOpen(ref: number, number: number): void {
+    this.#setWord(
+      ref,
+      VALUE,
+      (this.valueBytes(ref) << FLAG_BITS) | (this.#word(ref, VALUE) & COUNTING) | PACKED,
+    );
+    this.#setWord(ref, VALUE_HASH, number);
+  }
+
+  /** Declares that the bytes of the value are a packed collection, which is not open. */
+  setClosed(ref: number, contentHash: number): void {
+    this.#setWord(ref, VALUE, this.#word(ref, VALUE) | PACKED | HASHED);
+    this.#setWord(ref, VALUE_HASH, contentHash);
+  }
+
   valueHashOf(ref: number): number {
     return this.#word(ref, VALUE_HASH);
   }
@@ -214,13 +245,13 @@ export class EntryLog {
     return (word & OBJECT) === 0 ? word >>> FLAG_BITS : 0;
   }
 
-  /** Length of key and value in bytes. For an object's entry the result is negative: -1 minus the length of the key. */
+  /** Length of key and value in bytes. Unless the value is a string in the log, the result is negative: -1 minus the length of the key. */
   contentBytes(ref: number): number {
     const { words } = this.chunkOf(ref);
     const header = (ref & UNITS) << 1;
     const keyBytes = wordAt(words, header + KEY_BYTES);
     const value = wordAt(words, header + VALUE);
-    return (value & OBJECT) === 0 ? keyBytes + (value >>> FLAG_BITS) : -keyBytes - 1;
+    return (value & NOT_INLINE) === 0 ? keyBytes + (value >>> FLAG_BITS) : -keyBytes - 1;
   }
 
   /** Whether the entry's key equals the bytes from `start` (included) to `end` (not included). */
@@ -285,7 +316,7 @@ export class EntryLog {
     const header = (ref & UNITS) << 1;
     const keyBytes = wordAt(words, header + KEY_BYTES);
     const value = wordAt(words, header + VALUE);
-    const isText = (value & OBJECT) === 0 && words[header + HEAP_PLACE] === -1;
+    const isText = (value & NOT_INLINE) === 0 && words[header + HEAP_PLACE] === -1;
     return isText && sizeOf(keyBytes, value >>> FLAG_BITS) === sizeOf(keyBytes, valueBytes);
   }
 

@@ -2,6 +2,8 @@
  * The entries of one database, and the structures that find them by key, by slot and by deadline. The table moves entries; the store decides what a
  * change means for replication.
  *
+ * A small collection is *packed*: its entry holds its bytes. A command *opens* it to get an object, and `closeDownTo` writes that object back.
+ *
  * @module
  */
 import { assert } from '../assert.ts';
@@ -9,16 +11,20 @@ import { textOf } from '../bytes/latin1.ts';
 import { hashBytes } from '../values/content-hash.ts';
 import type { PagedText } from '../values/paged-text.ts';
 import type { CollectionValue, Value } from '../values/value-types.ts';
-import { EntryLog, NO_REF, OBJECT } from './entry-log.ts';
+import { EntryLog, HASHED, NO_REF, NOT_INLINE, OBJECT, PACKED } from './entry-log.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 import { IntList } from './int-list.ts';
 import { KeyIndex } from './key-index.ts';
-import { extraMemoryOfValue, memoryOfValue, overcountOfValue } from './memory-bytes.ts';
+import { CollectionTotals } from './memory-bytes.ts';
 import { Objects } from './objects.ts';
+import { type OpenCollection, OpenCollections } from './open-collections.ts';
+import { collectionOf, isPackable, pack, packing } from './packed-value.ts';
 import { SlotSet } from './slot-set.ts';
 import { StoreHash } from './store-hash.ts';
 
 const NOTHING = new Uint8Array(0);
+/** Number of entries that may move to free memory, for each collection whose changes are written back. */
+const MOVED_A_CLOSE = 4;
 
 /** Slot, version and deadline of an entry in a snapshot. */
 export interface LoadedPlace {
@@ -33,6 +39,7 @@ export class KeyTable {
   /** References by slot, without gaps: when an entry is removed, the last entry moves into its slot. */
   readonly slots = new IntList();
   readonly objects = new Objects();
+  readonly open = new OpenCollections(this.log);
   readonly expiry = new ExpiryHeap(this.log);
   readonly hash = new StoreHash(this);
   /** Slots that the snapshot in progress has already written or does not need. */
@@ -41,10 +48,7 @@ export class KeyTable {
   moments: readonly { keep(slot: number): void }[] = [];
   /** Size of all keys and values as `memoryOfValue` measures it. */
   contentBytes = 0;
-  /** Sum of `extraMemoryOfValue` over all values. */
-  extraBytes = 0;
-  /** Sum of `overcountOfValue` over all values. */
-  overcountBytes = 0;
+  readonly totals = new CollectionTotals();
 
   /** Memory of the table in bytes, without the objects. */
   get memoryBytes(): number {
@@ -56,8 +60,8 @@ export class KeyTable {
   verify(changeCount: number): void {
     const { log, index, slots, expiry } = this;
     let contentBytes = 0;
-    let extraBytes = 0;
-    let overcountBytes = 0;
+    const totals = new CollectionTotals();
+    let [openCount, openBytes] = [0, 0];
     let objects = 0;
     let deadlines = 0;
     for (let slot = 0; slot < slots.length; slot++) {
@@ -79,16 +83,23 @@ export class KeyTable {
       if (collection !== null)
         assert(collection.size > 0 || collection.type === 'stream', 'only a stream can be empty');
       if (log.heapPlaceOf(ref) >= 0) deadlines++;
-      contentBytes += log.keyBytes(ref) + memoryOfValue(this.valueOf(ref));
-      extraBytes += extraMemoryOfValue(collection ?? '');
-      overcountBytes += overcountOfValue(collection ?? '');
+      contentBytes += log.keyBytes(ref) + totals.add(this.valueOf(ref), 1);
+      if (collection !== null && isPackable(collection))
+        assert((log.flagsOf(ref) & PACKED) !== 0, 'a small collection is packed or open');
+      if (!log.isOpen(ref)) continue;
+      assert(this.open.of(ref).ref === ref, 'an open collection knows its entry');
+      openCount++;
+      openBytes += this.open.of(ref).bytes;
     }
     assert(index.size === slots.length, 'the index has only the entries of the slots');
     assert(this.objects.size === objects, 'each object belongs to one entry');
     assert(expiry.size === deadlines, 'each deadline belongs to one entry');
     assert(this.contentBytes === contentBytes, 'the table counts the bytes of its entries');
-    assert(this.extraBytes === extraBytes, 'the table counts the extra bytes of its entries');
-    assert(this.overcountBytes === overcountBytes, 'the table counts the overcount of its entries');
+    assert(this.totals.equals(totals), 'the table has the totals of its collections');
+    assert(
+      this.open.size === openCount && this.open.bytes === openBytes,
+      'each open collection has an entry',
+    );
     expiry.verify();
   }
 
@@ -97,9 +108,43 @@ export class KeyTable {
     return textOf(this.log.chunkOf(ref).bytes, start, start + this.log.keyBytes(ref));
   }
 
-  /** Value of the entry if it is an object. Null if it is a string stored in the log. */
+  /** Value of the entry, or null if it is a string stored in the log. For a closed collection this is a copy, whose changes are lost. */
   objectOf(ref: number): Value | null {
-    return (this.log.flagsOf(ref) & OBJECT) === 0 ? null : this.objects.get(this.log.objectOf(ref));
+    const { log } = this;
+    const flags = log.flagsOf(ref);
+    if ((flags & PACKED) === 0) return (flags & OBJECT) === 0 ? null : this.objects.get(log.objectOf(ref));
+    return (flags & HASHED) === 0 ? this.open.of(ref).value : this.#copyOfPacked(ref);
+  }
+
+  /** Like `valueOf`, but opens a packed collection, so that the caller may change it. */
+  openValueOf(ref: number): Value {
+    const flags = this.log.flagsOf(ref);
+    if ((flags & PACKED) === 0) return this.valueOf(ref);
+    if ((flags & HASHED) === 0) {
+      const open = this.open.of(ref);
+      open.isUsed = true;
+      return open.value;
+    }
+    const value = this.#copyOfPacked(ref);
+    this.open.add(ref, value, false);
+    return value;
+  }
+
+  #copyOfPacked(ref: number): CollectionValue {
+    const { log } = this;
+    const start = log.valueStart(ref);
+    return collectionOf(log.chunkOf(ref).bytes, start, start + log.valueBytes(ref), log.valueHashOf(ref));
+  }
+
+  /** Whether the entry holds the present content of a packed collection as bytes. */
+  hasPackedBytes(ref: number): boolean {
+    const flags = this.log.flagsOf(ref);
+    return (flags & PACKED) !== 0 && ((flags & HASHED) !== 0 || !this.open.of(ref).isChanged);
+  }
+
+  /** Valid only if `hasPackedBytes`. */
+  packedHashOf(ref: number): number {
+    return this.log.isOpen(ref) ? this.open.of(ref).value.contentHash : this.log.valueHashOf(ref);
   }
 
   /** Pages of the entry's string if it was changed in place, otherwise null. */
@@ -121,17 +166,29 @@ export class KeyTable {
     return textOf(log.chunkOf(ref).bytes, start, start + log.valueBytes(ref));
   }
 
-  /** Adds the size of the key and its value to the totals, or subtracts it. */
+  /** Subtracts the size of the key and its value from the totals before a change, or adds it afterwards. */
   countBytes(ref: number, sign: 1 | -1): void {
     const bytes = this.log.contentBytes(ref);
-    if (bytes >= 0) {
-      this.contentBytes += sign * bytes;
-      return;
+    this.contentBytes += sign * (bytes >= 0 ? bytes : this.#countValue(ref, sign) - bytes - 1);
+  }
+
+  /** Returns `memoryOfValue`. Every change of an object ends here, so this method also tells the open collections. */
+  #countValue(ref: number, sign: 1 | -1): number {
+    const { log, totals } = this;
+    if (log.isOpen(ref)) {
+      const open = this.open.of(ref);
+      const bytes = totals.add(open.value, sign);
+      if (sign === 1) this.open.changed(open, bytes);
+      return bytes;
     }
-    const value = this.objects.get(this.log.objectOf(ref));
-    this.contentBytes += sign * (memoryOfValue(value) - bytes - 1);
-    this.extraBytes += sign * extraMemoryOfValue(value);
-    this.overcountBytes += sign * overcountOfValue(value);
+    if ((log.flagsOf(ref) & PACKED) !== 0)
+      return totals.addPacked(log.chunkOf(ref).bytes, log.valueStart(ref), sign);
+    const value = this.objects.get(log.objectOf(ref));
+    if (sign === 1 && isPackable(value)) {
+      this.objects.remove(log.objectOf(ref));
+      this.open.add(ref, value, true);
+    }
+    return totals.add(value, sign);
   }
 
   /** Adds the entry, with its current version, to the total size and to the hash. */
@@ -192,14 +249,15 @@ export class KeyTable {
 
   /** Replaces the value with a string of the same size in place. Returns false if that is not possible. */
   setInPlace(ref: number, value: string): boolean {
-    return (this.log.flagsOf(ref) & OBJECT) === 0 && this.log.replaceByText(ref, value);
+    return (this.log.flagsOf(ref) & NOT_INLINE) === 0 && this.log.replaceByText(ref, value);
   }
 
   /** Replaces the value with a string of at most `INLINE_BYTES_MAX` bytes. Returns the new reference of the entry. */
   setText(ref: number, hash: number, value: Uint8Array, start: number, end: number): number {
-    const { log } = this;
-    if ((log.flagsOf(ref) & OBJECT) !== 0) this.objects.remove(log.objectOf(ref));
-    return log.replaceInPlace(ref, value, start, end) ? ref : this.#relocate(ref, hash, value, start, end);
+    this.#dropObject(ref);
+    return this.log.replaceInPlace(ref, value, start, end)
+      ? ref
+      : this.#relocate(ref, hash, value, start, end);
   }
 
   /** Replaces the value with an object. Returns the new reference of the entry. */
@@ -229,8 +287,44 @@ export class KeyTable {
     const { log } = this;
     this.setDeadline(ref, 0);
     this.index.remove(hash, ref);
-    if ((log.flagsOf(ref) & OBJECT) !== 0) this.objects.remove(log.objectOf(ref));
+    this.#dropObject(ref);
     log.release(ref);
+  }
+
+  #dropObject(ref: number): void {
+    const { log } = this;
+    if ((log.flagsOf(ref) & OBJECT) !== 0) this.objects.remove(log.objectOf(ref));
+    else if (log.isOpen(ref)) this.open.remove(ref);
+  }
+
+  /** Closes cold collections until the open ones take at most `maxBytes`. Call it between two commands, because objects end and references change. */
+  closeDownTo(maxBytes: number): void {
+    while (this.open.bytes > maxBytes) this.#close(this.open.coldest());
+  }
+
+  #close({ ref, value, isChanged }: OpenCollection): void {
+    const { log } = this;
+    if (!isChanged) {
+      this.open.remove(ref);
+      log.setClosed(ref, value.contentHash);
+      return;
+    }
+    if (isPackable(value)) {
+      const end = pack(value);
+      this.open.remove(ref);
+      const isInPlace = log.replaceInPlace(ref, packing, 0, end);
+      log.setClosed(
+        isInPlace ? ref : this.#relocate(ref, this.#hashOf(ref), packing, 0, end),
+        value.contentHash,
+      );
+    } else this.setObject(ref, this.#hashOf(ref), value);
+    // A script can rewrite many entries before the next `tidy`.
+    this.#compact(MOVED_A_CLOSE);
+  }
+
+  #hashOf(ref: number): number {
+    const { log } = this;
+    return this.index.hashOf(log.chunkOf(ref).bytes, log.keyStart(ref), log.valueStart(ref));
   }
 
   /**
@@ -238,6 +332,10 @@ export class KeyTable {
    */
   tidy(max: number): void {
     this.hash.goOn();
+    this.#compact(max);
+  }
+
+  #compact(max: number): void {
     for (let left = max; left > 0; left--) {
       const ref = this.log.nextToMove();
       if (ref === NO_REF) return;
@@ -249,16 +347,15 @@ export class KeyTable {
   #rescue(ref: number): void {
     const { log } = this;
     const { bytes } = log.chunkOf(ref);
-    const keyStart = log.keyStart(ref);
-    const hash = this.index.hashOf(bytes, keyStart, log.valueStart(ref));
     const flags = log.flagsOf(ref);
     const object = log.objectOf(ref);
     const valueHash = log.valueHashOf(ref);
     const start = log.valueStart(ref);
-    const moved = this.#relocate(ref, hash, bytes, start, start + log.valueBytes(ref));
+    const moved = this.#relocate(ref, this.#hashOf(ref), bytes, start, start + log.valueBytes(ref));
     if ((flags & OBJECT) !== 0) log.setObject(moved, object);
     log.setValueHash(moved, valueHash);
     log.setFlags(moved, flags);
+    if (log.isOpen(moved)) this.open.of(moved).ref = moved;
   }
 
   /** Writes the entry again with another value, and updates all structures that hold its reference. */

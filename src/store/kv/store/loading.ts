@@ -8,6 +8,7 @@ import type { Value } from '../values/value-types.ts';
 import { NO_REF } from './entry-log.ts';
 import type { FieldExpiry } from './field-expiry.ts';
 import type { KeyTable, LoadedPlace } from './key-table.ts';
+import { isPackable, pack, packing } from './packed-value.ts';
 import { TextBytes } from './text-bytes.ts';
 
 /** An entry as a snapshot stores it. */
@@ -33,9 +34,12 @@ export function beginLoad({ table }: Store, count: number): void {
 }
 
 /** Adds an entry. Returns false if its key or slot is taken; the store must not be used any more then. */
-export function loadEntry({ table, fields }: Store, entry: StoredEntry): boolean {
+export function loadEntry(store: Store, entry: StoredEntry): boolean {
+  const { table, fields } = store;
   const { key, value } = entry;
   const keyEnd = keyBytes.write(key);
+  if (isPackable(value))
+    return loadPacked(store, entry, keyBytes.bytes, 0, keyEnd, pack(value), value.contentHash);
   const isInline = typeof value === 'string' && value.length <= INLINE_BYTES_MAX;
   const valueEnd = isInline ? valueBytes.write(value) : 0;
   const ref = table.load(entry, keyBytes.bytes, 0, keyEnd, valueBytes.bytes, 0, valueEnd);
@@ -44,6 +48,23 @@ export function loadEntry({ table, fields }: Store, entry: StoredEntry): boolean
     table.log.setObject(ref, table.objects.add(value));
     fields.watch(key, value);
   }
+  table.count(ref);
+  return true;
+}
+
+/** Like `loadEntry`, for the collection of `length` bytes in `packing`. The key is in `data`, from `keyStart` (included) to `keyEnd` (not included). */
+export function loadPacked(
+  { table }: Store,
+  place: LoadedPlace,
+  data: Uint8Array,
+  keyStart: number,
+  keyEnd: number,
+  length: number,
+  contentHash: number,
+): boolean {
+  const ref = table.load(place, data, keyStart, keyEnd, packing, 0, length);
+  if (ref === NO_REF) return false;
+  table.log.setClosed(ref, contentHash);
   table.count(ref);
   return true;
 }

@@ -39,6 +39,8 @@ export interface Shared {
   capture: EntryCapture | null;
   /** Tracks the changes of the record being executed. Null if no limit can stop that record half way. */
   undo: RollbackLog | null;
+  /** Whether a write is paused. That write may hold open collections, so none is closed. Reads open none either, which keeps the limit. */
+  isPaused: boolean;
   readonly watchVersions: WatchVersions;
   readonly horizon: ReadHorizon;
   readonly tally: Tally;

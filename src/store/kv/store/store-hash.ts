@@ -20,6 +20,7 @@ import {
   KEY_HASH,
   NO_REF,
   OBJECT,
+  PACKED,
   VALUE,
   VALUE_HASH,
   VERSION,
@@ -29,6 +30,8 @@ import type { ExpiryHeap } from './expiry-heap.ts';
 import { HashTerms, type HashWords } from './hash-terms.ts';
 import type { IntList } from './int-list.ts';
 import type { Objects } from './objects.ts';
+import type { OpenCollections } from './open-collections.ts';
+import { sizeAt } from './packed-value.ts';
 import { copyBytes } from './text-bytes.ts';
 import { wholeDeadline } from './unix-deadline.ts';
 
@@ -60,6 +63,7 @@ export interface HashedEntries {
   readonly log: EntryLog;
   readonly slots: IntList;
   readonly objects: Objects;
+  readonly open: OpenCollections;
   readonly expiry: ExpiryHeap;
 }
 
@@ -273,7 +277,13 @@ export class StoreHash {
     const text = wordAt(words, header + VALUE);
     let content = wordAt(words, header + VALUE_HASH);
     let kind = text >>> FLAG_BITS;
-    if ((text & (HASHED | OBJECT)) !== HASHED) {
+    if ((text & (PACKED | HASHED)) === (PACKED | HASHED))
+      kind = -sizeAt(log.chunkOf(ref).bytes, log.valueStart(ref));
+    else if ((text & PACKED) !== 0) {
+      const { value } = this.#entries.open.of(ref);
+      content = value.contentHash;
+      kind = -value.size;
+    } else if ((text & (HASHED | OBJECT)) !== HASHED) {
       const value = this.#objectOf(ref);
       content = typeof value === 'string' ? this.#hashText(ref, value) : value.contentHash;
       if ((text & OBJECT) !== 0) kind = typeof value === 'string' ? value.length : -value.size;

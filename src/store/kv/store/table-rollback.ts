@@ -7,18 +7,22 @@
  * @module
  */
 import { assert } from '../assert.ts';
+import { textOf, writeText } from '../bytes/latin1.ts';
 import { STEP_ELEMENTS } from '../pausing.ts';
 import type { Tracked } from '../values/collection.ts';
-import type { CollectionValue } from '../values/value-types.ts';
+import type { CollectionValue, Value } from '../values/value-types.ts';
 import { NO_REF } from './entry-log.ts';
 import type { FieldExpiry } from './field-expiry.ts';
 import type { KeyTable, LoadedPlace } from './key-table.ts';
 import { loadEntry } from './loading.ts';
+import { collectionOf, packing } from './packed-value.ts';
 import type { ChangedKeys } from './rollback-log.ts';
 
 interface KeptEntry extends LoadedPlace {
   readonly key: string;
   readonly value: string | Tracked<CollectionValue>;
+  /** If not null, `value` has the bytes of a packed collection with this hash. So a record that changes many collections keeps no objects. */
+  readonly packedHash: number | null;
 }
 
 /** What an undo needs from a store. */
@@ -53,13 +57,19 @@ export class TableRollback implements ChangedKeys {
     const ref = table.slots.get(slot);
     const version = table.log.versionOf(ref);
     assert(version <= this.#changeCount, 'an entry is saved before its first change');
-    const value = table.valueOf(ref);
+    const { log } = table;
+    const isPacked = table.hasPackedBytes(ref);
+    const start = log.valueStart(ref);
+    const value = isPacked
+      ? textOf(log.chunkOf(ref).bytes, start, start + log.valueBytes(ref))
+      : table.valueOf(ref);
     this.#kept.set(slot, {
       slot,
       version,
       deadlineMs: table.deadlineOf(ref),
       key: key ?? table.keyOf(ref),
       value: typeof value === 'string' ? value : value.track(),
+      packedHash: isPacked ? table.packedHashOf(ref) : null,
     });
   }
 
@@ -90,7 +100,7 @@ export class TableRollback implements ChangedKeys {
   restore(keepAlive: () => void): void {
     let count = 0;
     for (const kept of this.#kept.values()) {
-      const value = typeof kept.value === 'string' ? kept.value : kept.value.undo();
+      const value = keptValueOf(kept);
       assert(loadEntry(this.#store, { ...kept, value }), 'the key and the slot of a restored entry are free');
       if (++count % STEP_ELEMENTS === 0) keepAlive();
     }
@@ -103,4 +113,11 @@ export class TableRollback implements ChangedKeys {
     table.uncount(ref);
     table.remove(ref, index.hashOf(log.chunkOf(ref).bytes, log.keyStart(ref), log.valueStart(ref)));
   }
+}
+
+function keptValueOf({ value, packedHash }: KeptEntry): Value {
+  if (typeof value !== 'string') return value.undo();
+  if (packedHash === null) return value;
+  writeText(value, packing, 0);
+  return collectionOf(packing, 0, value.length, packedHash);
 }

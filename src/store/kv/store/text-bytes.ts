@@ -4,15 +4,10 @@
  * @module
  */
 
-interface Latin1Target {
-  latin1Write(text: string, at: number, length: number): number;
-}
-
-// Buffer has this method, but its type definitions leave it out. The method accepts any Uint8Array as `this`.
-const { latin1Write } = Buffer.prototype as unknown as Latin1Target;
+import { writeText } from '../bytes/latin1.ts';
 
 /** Length in bytes up to which a loop is faster than a call into the engine. */
-const SHORT_BYTES = 32;
+const SHORT_BYTES = 64;
 
 /** Buffer that holds one text as bytes, until the next text is written. */
 export class TextBytes {
@@ -27,14 +22,7 @@ export class TextBytes {
   }
 }
 
-/** Writes `text` to `to` from position `at` on. `to` must have room for it. */
-export function writeText(text: string, to: Uint8Array, at: number): void {
-  const { length } = text;
-  if (length > SHORT_BYTES) latin1Write.call(to, text, at, length);
-  else for (let i = 0; i < length; i++) to[at + i] = text.charCodeAt(i);
-}
-
 export function copyBytes(from: Uint8Array, start: number, end: number, to: Uint8Array, at: number): void {
-  if (end - start > 2 * SHORT_BYTES) to.set(from.subarray(start, end), at);
+  if (end - start > SHORT_BYTES) to.set(from.subarray(start, end), at);
   else for (let i = start, place = at; i < end; i++, place++) to[place] = from[i] ?? 0;
 }

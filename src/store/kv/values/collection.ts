@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { PackedContent } from './packed-texts.ts';
 
 /** The changes of a collection since `Collection.track`. Call one of the two methods, once. */
 export interface Tracked<Value> {
@@ -54,7 +55,8 @@ export interface CollectionType<V extends Collection> {
   readonly etcdLetter: string;
   /** Number of texts that stay together, for example 2 for the field and value of a hash. */
   readonly textsPerElement: number;
-  readonly create: () => V;
+  /** Returns an empty collection, or a packed one of a type that can be packed. */
+  readonly create: (packed?: PackedContent) => V;
   readonly commands: CollectionCommands;
 }
 

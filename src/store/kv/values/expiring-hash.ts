@@ -207,6 +207,10 @@ class LivingFields extends HashValue {
     for (const entry of this.#hash.entries()) if (!this.#hash.isDue(entry[0], this.#nowMs)) yield entry;
   }
 
+  override pairs(): string[] {
+    return this.#all.flat();
+  }
+
   override get walkedCount(): number {
     return this.#hash.size;
   }

@@ -8,15 +8,24 @@ import { type Collection, type CollectionType, sharedCountOf, type Tracked } fro
 import { hashText, mix } from './content-hash.ts';
 import { LISTPACK_ELEMENTS, LISTPACK_TEXT } from './encoding-limits.ts';
 import { OrderedMap } from './ordered-map.ts';
+import { PackedFields } from './packed-fields.ts';
+import type { PackedContent } from './packed-texts.ts';
 
 export class HashValue implements Collection {
   readonly type = 'hash';
-  #fields = new OrderedMap<string>();
-  #hash = 0;
-  #byteSize = 0;
-  sharedCount = 0;
+  #fields: OrderedMap<string> | PackedFields;
+  #hash: number;
+  #byteSize: number;
+  sharedCount: number;
   /** Null unless the changes are tracked. */
   changes: Changes<HashValue> | null = null;
+
+  constructor(packed?: PackedContent) {
+    this.#fields = packed === undefined ? new OrderedMap() : new PackedFields(packed.texts, packed.size);
+    this.#hash = packed?.contentHash ?? 0;
+    this.#byteSize = packed?.byteSize ?? 0;
+    this.sharedCount = packed?.sharedCount ?? 0;
+  }
 
   get size(): number {
     return this.#fields.size;
@@ -37,26 +46,27 @@ export class HashValue implements Collection {
 
   get encoding(): string {
     if (this.size > LISTPACK_ELEMENTS) return 'hashtable';
-    for (const [field, value] of this.#fields.entries()) {
+    for (const [field, value] of this.#walked().entries()) {
       if (field.length > LISTPACK_TEXT || value.length > LISTPACK_TEXT) return 'hashtable';
     }
     return 'listpack';
   }
 
   get(field: string): string | undefined {
-    return this.#fields.get(field);
+    return this.#used().get(field);
   }
 
   has(field: string): boolean {
-    return this.#fields.has(field);
+    return this.#used().has(field);
   }
 
   /** Sets a field. Returns true if the field is new. */
   set(field: string, value: string): boolean {
-    const before = this.#fields.set(field, value);
+    const before = this.#used(field.length + value.length).set(field, value);
+    const nameHash = hashText(field);
     if (before === undefined) this.#byteSize += field.length;
-    else this.#take(field, before);
-    this.#put(field, value);
+    else this.#take(nameHash, before);
+    this.#put(nameHash, value);
     this.changes?.add(field.length + (before?.length ?? 0), hash =>
       before === undefined ? hash.delete(field) : hash.replace(field, before),
     );
@@ -69,42 +79,47 @@ export class HashValue implements Collection {
   }
 
   delete(field: string): boolean {
-    const before = this.#fields.get(field);
+    const before = this.#used().get(field);
     if (before === undefined) return false;
-    this.#take(field, before);
+    this.#take(hashText(field), before);
     this.#byteSize -= field.length;
-    const neighbour = this.changes === null ? null : this.#fields.neighbourOf(field);
+    const neighbour = this.changes === null ? null : this.#unpacked().neighbourOf(field);
     this.#fields.delete(field);
     this.changes?.add(field.length + before.length, hash => {
-      hash.#fields.insert(field, before, neighbour);
+      hash.#unpacked().insert(field, before, neighbour);
       hash.#byteSize += field.length;
-      hash.#put(field, before);
+      hash.#put(hashText(field), before);
     });
     return true;
   }
 
   /** Returns the fields in their order. The hash must not change during the iteration. */
   entries(): Generator<[string, string], undefined> {
-    return this.#fields.entries();
+    return this.#walked().entries();
   }
 
   [Symbol.iterator](): Generator<[string, string], undefined> {
     return this.entries();
   }
 
+  /** Returns fields and values in turn. */
+  pairs(): string[] {
+    return this.#used().pairs();
+  }
+
   /** Like `entries`, but returns several fields at a time. */
   blocks(): Generator<readonly [string, string][], undefined> {
-    return this.#fields.entryBlocks();
+    return this.#walked().entryBlocks();
   }
 
   /** Returns the fields with their values from position `start` (included) to `end` (not included). */
   slice(start: number, end: number): [string, string][] {
-    return this.#fields.slice(start, end);
+    return this.#walked().slice(start, end);
   }
 
   /** Returns field and value at each of `places`, which must be less than the size. */
   at(places: readonly number[]): [string, string][] {
-    return this.#fields.at(places);
+    return this.#walked().at(places);
   }
 
   track(): Tracked<HashValue> {
@@ -135,29 +150,51 @@ export class HashValue implements Collection {
    * hidden fields.
    */
   frozenEntries(): Generator<[string, string] | undefined, undefined> {
-    return this.#fields.frozenEntries();
+    return this.#walked().frozenEntries();
   }
 
   texts(): Generator<string, undefined> {
-    return flat(this.#fields.entries());
+    return flat(this.#walked().entries());
   }
 
   frozenTexts(): Generator<string, undefined> {
-    return flat(this.#fields.frozenEntries());
+    return flat(this.#walked().frozenEntries());
   }
 
   addTexts(texts: readonly string[]): void {
     for (let at = 0; at < texts.length; at += 2) this.set(texts[at] ?? '', texts[at + 1] ?? '');
   }
 
-  #put(field: string, value: string): void {
-    this.#hash = (this.#hash + fieldHash(field, value)) | 0;
+  /** Writes the fields as `PackedFields` has them. Returns the position after them. */
+  pack(to: Uint8Array, at: number): number {
+    return this.#fields.pack(to, at);
+  }
+
+  /** Returns the fields for one operation. */
+  #used(addedBytes = 0): OrderedMap<string> | PackedFields {
+    const fields = this.#fields;
+    return fields instanceof PackedFields && fields.isHot(addedBytes) ? this.#unpacked() : fields;
+  }
+
+  /** Returns the fields for one walk, which leaves a cold hash packed. */
+  #walked(): OrderedMap<string> {
+    const fields = this.#used();
+    return fields instanceof PackedFields ? fields.unpack() : fields;
+  }
+
+  #unpacked(): OrderedMap<string> {
+    if (this.#fields instanceof PackedFields) this.#fields = this.#fields.unpack().indexed();
+    return this.#fields;
+  }
+
+  #put(nameHash: number, value: string): void {
+    this.#hash = (this.#hash + fieldHashOf(nameHash, hashText(value), value.length)) | 0;
     this.#byteSize += value.length;
     this.sharedCount += sharedCountOf(value);
   }
 
-  #take(field: string, value: string): void {
-    this.#hash = (this.#hash - fieldHash(field, value)) | 0;
+  #take(nameHash: number, value: string): void {
+    this.#hash = (this.#hash - fieldHashOf(nameHash, hashText(value), value.length)) | 0;
     this.#byteSize -= value.length;
     this.sharedCount -= sharedCountOf(value);
   }
@@ -170,16 +207,15 @@ function* flat(entries: Iterable<[string, string]>): Generator<string, undefined
   }
 }
 
-function fieldHash(field: string, value: string): number {
-  return mix(mix(hashText(field), hashText(value)), value.length);
-}
+export const fieldHashOf = (nameHash: number, valueHash: number, valueBytes: number): number =>
+  mix(mix(nameHash, valueHash), valueBytes);
 
 export const HASH_TYPE: CollectionType<HashValue> = {
   name: 'hash',
   snapshotNumber: 2,
   etcdLetter: 'h',
   textsPerElement: 2,
-  create: () => new HashValue(),
+  create: packed => new HashValue(packed),
   commands: {
     read: key => ['HGETALL', key],
     add: (key, texts) => ['HSET', key, ...texts],

@@ -11,6 +11,8 @@ import { RADIX, RADIX_INVERSE } from './content-hash.ts';
 import { BLOCK_SIZE, itemHash, type MovedPart, power, type Splice } from './item-blocks.ts';
 import { ItemDeque } from './item-deque.ts';
 import type { ListEdit, ListEdits, ListEnd } from './list-edit.ts';
+import { PackedItems } from './packed-items.ts';
+import { type PackedContent, putText } from './packed-texts.ts';
 
 /** A move takes a step for each item, and one for this many bytes. */
 const MOVED_BYTES_A_STEP = 256;
@@ -20,17 +22,25 @@ const moveWork = (items: number, bytes: number): number => items + Math.floor(by
 /** Pushes and pops take constant time, and access by position is a binary search over blocks. */
 export class ListValue implements Collection {
   readonly type = 'list';
-  #items = new ItemDeque();
+  #items: ItemDeque | PackedItems;
   /** `sum of h(item[i]) * RADIX^i`: depends only on content and order, not on how the list was built. */
-  #hash = 0;
+  #hash: number;
   /** `RADIX^length`. */
-  #power = 1;
-  #byteSize = 0;
-  sharedCount = 0;
+  #power: number;
+  #byteSize: number;
+  sharedCount: number;
   /** Null unless the changes are tracked. */
   changes: Changes<ListValue> | null = null;
   /** Null unless blocked clients have places in this list, and a command is changing it. */
   edits: ListEdits | null = null;
+
+  constructor(packed?: PackedContent) {
+    this.#items = packed === undefined ? new ItemDeque() : new PackedItems(packed.texts, packed.size);
+    this.#hash = packed?.contentHash ?? 0;
+    this.#power = power(RADIX, packed?.size ?? 0);
+    this.#byteSize = packed?.byteSize ?? 0;
+    this.sharedCount = packed?.sharedCount ?? 0;
+  }
 
   get size(): number {
     return this.#items.length;
@@ -53,7 +63,7 @@ export class ListValue implements Collection {
   }
 
   pushHead(item: string): void {
-    this.#items.pushHead(item);
+    this.#used(item.length).pushHead(item);
     this.#hash = (Math.imul(this.#hash, RADIX) + itemHash(item)) | 0;
     this.#added(item);
     this.changes?.add(0, list => list.popHead());
@@ -61,7 +71,7 @@ export class ListValue implements Collection {
   }
 
   pushTail(item: string): void {
-    this.#items.pushTail(item);
+    this.#used(item.length).pushTail(item);
     this.#hash = (this.#hash + Math.imul(itemHash(item), this.#power)) | 0;
     this.#added(item);
     this.changes?.add(0, list => list.popTail());
@@ -70,7 +80,7 @@ export class ListValue implements Collection {
 
   /** Returns undefined if the list is empty. */
   popHead(): string | undefined {
-    const item = this.#items.popHead();
+    const item = this.#used().popHead();
     if (item === undefined) return undefined;
     this.#removed(item);
     this.#hash = Math.imul(this.#hash - itemHash(item), RADIX_INVERSE);
@@ -81,7 +91,7 @@ export class ListValue implements Collection {
 
   /** Returns undefined if the list is empty. */
   popTail(): string | undefined {
-    const item = this.#items.popTail();
+    const item = this.#used().popTail();
     if (item === undefined) return undefined;
     this.#removed(item);
     this.#hash = (this.#hash - Math.imul(itemHash(item), this.#power)) | 0;
@@ -92,14 +102,16 @@ export class ListValue implements Collection {
 
   /** Returns the item at a position from the head, or undefined outside the list. */
   at(position: number): string | undefined {
-    return this.#items.at(position);
+    return this.#used().at(position);
   }
 
   /** Returns the items from `start` (included) to `end` (not included). */
   slice(start: number, end: number): string[] {
+    const source = this.#used();
+    if (source instanceof PackedItems) return source.slice(start, end);
     const items: string[] = [];
     for (let position = start; position < end; position++) {
-      const item = this.at(position);
+      const item = source.at(position);
       if (item !== undefined) items.push(item);
     }
     return items;
@@ -108,7 +120,7 @@ export class ListValue implements Collection {
   /** Replaces the item at `position`, which must exist. */
   replaceAt(position: number, item: string): void {
     const before = this.at(position) ?? violated('a replaced item exists');
-    this.#items.replaceAt(position, item);
+    this.#used(item.length).replaceAt(position, item);
     this.#hash = (this.#hash + Math.imul(itemHash(item) - itemHash(before), power(RADIX, position))) | 0;
     this.#byteSize += item.length - before.length;
     this.sharedCount += sharedCountOf(item) - sharedCountOf(before);
@@ -164,7 +176,7 @@ export class ListValue implements Collection {
     const part = movedPart(splices, end, this.size);
     const sign = splices[0]?.item === null ? -1 : 1;
     const texts = splices.map(({ position, item }) => item ?? this.at(position) ?? '');
-    const { before, after } = yield* this.#items.splice(splices, part);
+    const { before, after } = yield* this.#unpacked().splice(splices, part);
     const shift = power(sign > 0 ? RADIX : RADIX_INVERSE, texts.length);
     this.#hash =
       end === 'head'
@@ -218,15 +230,37 @@ export class ListValue implements Collection {
   }
 
   texts(): Generator<string, undefined> {
-    return this.#items.frozen();
+    return this.frozenTexts();
   }
 
   frozenTexts(): Generator<string, undefined> {
-    return this.#items.frozen();
+    const items = this.#used();
+    return (items instanceof PackedItems ? items.unpack() : items).frozen();
   }
 
   addTexts(texts: readonly string[]): void {
     for (const text of texts) this.pushTail(text);
+  }
+
+  /** Writes the items as `PackedItems` has them. Returns the position after them. */
+  pack(to: Uint8Array, start: number): number {
+    const items = this.#items;
+    if (items instanceof PackedItems) return items.pack(to, start);
+    let end = start;
+    for (let position = 0; position < items.length; position++)
+      end = putText(items.at(position) ?? '', to, end);
+    return end;
+  }
+
+  /** Returns the items for one operation. */
+  #used(addedBytes = 0): ItemDeque | PackedItems {
+    const items = this.#items;
+    return items instanceof PackedItems && items.isHot(addedBytes) ? this.#unpacked() : items;
+  }
+
+  #unpacked(): ItemDeque {
+    if (this.#items instanceof PackedItems) this.#items = this.#items.unpack();
+    return this.#items;
   }
 
   #added(item: string): void {
@@ -257,7 +291,7 @@ export const LIST_TYPE: CollectionType<ListValue> = {
   snapshotNumber: 1,
   etcdLetter: 'l',
   textsPerElement: 1,
-  create: () => new ListValue(),
+  create: packed => new ListValue(packed),
   commands: {
     read: key => ['LRANGE', key, '0', '-1'],
     add: (key, texts) => ['RPUSH', key, ...texts],

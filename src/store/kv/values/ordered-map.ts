@@ -8,6 +8,7 @@
  */
 import { shrinkable } from '../../thresholds.ts';
 import { assert } from '../assert.ts';
+import { putText } from './packed-texts.ts';
 import { TextMap } from './text-map.ts';
 
 let BLOCK_SIZE = 64;
@@ -49,6 +50,24 @@ export class OrderedMap<V> {
   /** Block numbers by name; null while there are few names. */
   #numberOf: TextMap<number> | null = null;
   #size = 0;
+
+  /** Returns a map of different names, and keeps the arrays. It searches one name after the other, until `indexed` is called. */
+  static of<V>(names: string[], values: V[]): OrderedMap<V> {
+    const map = new OrderedMap<V>();
+    const isOneBlock = names.length <= BLOCK_SIZE;
+    for (let at = 0; at < names.length; at += BLOCK_SIZE) {
+      const block = map.#addBlock();
+      block.names = isOneBlock ? names : names.slice(at, at + BLOCK_SIZE);
+      block.values = isOneBlock ? values : values.slice(at, at + BLOCK_SIZE);
+    }
+    map.#size = names.length;
+    return map;
+  }
+
+  indexed(): this {
+    if (this.#size > UNINDEXED) this.#index();
+    return this;
+  }
 
   get size(): number {
     return this.#size;
@@ -201,9 +220,30 @@ export class OrderedMap<V> {
     return all;
   }
 
+  /** Returns names and values in turn. */
+  pairs(): (string | V)[] {
+    const all: (string | V)[] = [];
+    for (const { names, values } of this.#blocks)
+      for (let at = 0; at < names.length; at++) all.push(names[at] ?? '', values[at] as V);
+    return all;
+  }
+
   /** Like `names`, but returns several names at a time. The map must not change during the iteration. */
   *nameBlocks(): Generator<readonly string[], undefined> {
     for (const { names } of this.#blocks) yield names;
+  }
+
+  /** Writes each name, and its value if that is a text, as `PackedTexts` has them. Returns the position after them. */
+  pack(to: Uint8Array, start: number): number {
+    let end = start;
+    for (const { names, values } of this.#blocks) {
+      for (let at = 0; at < names.length; at++) {
+        const value = values[at];
+        end = putText(names[at] ?? '', to, end);
+        if (typeof value === 'string') end = putText(value, to, end);
+      }
+    }
+    return end;
   }
 
   /** Like `entries`, but returns several entries at a time. */

@@ -9,14 +9,22 @@ import type { Collection, CollectionType, Tracked } from './collection.ts';
 import { hashText, mix } from './content-hash.ts';
 import { INTSET_ELEMENTS } from './encoding-limits.ts';
 import { OrderedMap } from './ordered-map.ts';
+import { PackedMembers } from './packed-members.ts';
+import type { PackedContent } from './packed-texts.ts';
 
 export class SetValue implements Collection {
   readonly type = 'set';
-  #members = new OrderedMap<undefined>();
-  #hash = 0;
-  #byteSize = 0;
+  #members: OrderedMap<undefined> | PackedMembers;
+  #hash: number;
+  #byteSize: number;
   /** Null unless the changes are tracked. */
   changes: Changes<SetValue> | null = null;
+
+  constructor(packed?: PackedContent) {
+    this.#members = packed === undefined ? new OrderedMap() : new PackedMembers(packed.texts, packed.size);
+    this.#hash = packed?.contentHash ?? 0;
+    this.#byteSize = packed?.byteSize ?? 0;
+  }
 
   get size(): number {
     return this.#members.size;
@@ -37,28 +45,28 @@ export class SetValue implements Collection {
 
   get encoding(): string {
     if (this.size > INTSET_ELEMENTS) return 'hashtable';
-    for (const [member] of this.#members.entries()) if (parseInteger(member) === null) return 'hashtable';
+    for (const [member] of this.#walked().entries()) if (parseInteger(member) === null) return 'hashtable';
     return 'intset';
   }
 
   has(member: string): boolean {
-    return this.#members.has(member);
+    return this.#used().has(member);
   }
 
   /** Adds a member. Returns true if the member is new. */
   add(member: string): boolean {
-    if (!this.#members.add(member, undefined)) return false;
+    if (!this.#used(member.length).add(member, undefined)) return false;
     this.#count(member, 1);
     this.changes?.add(member.length, set => set.delete(member));
     return true;
   }
 
   delete(member: string): boolean {
-    const neighbour = this.changes === null ? null : this.#members.neighbourOf(member);
-    if (!this.#members.delete(member)) return false;
+    const neighbour = this.changes === null ? null : this.#unpacked().neighbourOf(member);
+    if (!this.#used().delete(member)) return false;
     this.#count(member, -1);
     this.changes?.add(member.length, set => {
-      set.#members.insert(member, undefined, neighbour);
+      set.#unpacked().insert(member, undefined, neighbour);
       set.#count(member, 1);
     });
     return true;
@@ -71,7 +79,7 @@ export class SetValue implements Collection {
 
   /** Returns the members in their order. The set must not change during the iteration. */
   values(): Generator<string, undefined> {
-    return namesOf(this.#members.entries());
+    return namesOf(this.#walked().entries());
   }
 
   [Symbol.iterator](): Generator<string, undefined> {
@@ -80,21 +88,25 @@ export class SetValue implements Collection {
 
   /** Like `values`, but returns several members at a time. */
   blocks(): Generator<readonly string[], undefined> {
-    return this.#members.nameBlocks();
+    return this.#walked().nameBlocks();
   }
 
   members(): string[] {
-    return this.#members.names();
+    return this.#used().names();
   }
 
   /** Returns the members from position `start` (included) to `end` (not included). */
   slice(start: number, end: number): string[] {
-    return this.#members.slice(start, end).map(([member]) => member);
+    return this.#walked()
+      .slice(start, end)
+      .map(([member]) => member);
   }
 
   /** Returns the members at `places`, which must be less than the size. */
   at(places: readonly number[]): string[] {
-    return this.#members.at(places).map(([member]) => member);
+    return this.#walked()
+      .at(places)
+      .map(([member]) => member);
   }
 
   track(): Tracked<SetValue> {
@@ -114,11 +126,33 @@ export class SetValue implements Collection {
   }
 
   frozenTexts(): Generator<string, undefined> {
-    return namesOf(this.#members.frozenEntries());
+    return namesOf(this.#walked().frozenEntries());
   }
 
   addTexts(texts: readonly string[]): void {
     for (const text of texts) this.add(text);
+  }
+
+  /** Writes the members as `PackedMembers` has them. Returns the position after them. */
+  pack(to: Uint8Array, at: number): number {
+    return this.#members.pack(to, at);
+  }
+
+  /** Returns the members for one operation. */
+  #used(addedBytes = 0): OrderedMap<undefined> | PackedMembers {
+    const members = this.#members;
+    return members instanceof PackedMembers && members.isHot(addedBytes) ? this.#unpacked() : members;
+  }
+
+  /** Returns the members for one walk, which leaves a cold set packed. */
+  #walked(): OrderedMap<undefined> {
+    const members = this.#used();
+    return members instanceof PackedMembers ? members.unpack() : members;
+  }
+
+  #unpacked(): OrderedMap<undefined> {
+    if (this.#members instanceof PackedMembers) this.#members = this.#members.unpack().indexed();
+    return this.#members;
   }
 }
 
@@ -150,7 +184,7 @@ export const SET_TYPE: CollectionType<SetValue> = {
   snapshotNumber: 3,
   etcdLetter: 's',
   textsPerElement: 1,
-  create: () => new SetValue(),
+  create: packed => new SetValue(packed),
   commands: {
     read: key => ['SMEMBERS', key],
     add: (key, texts) => ['SADD', key, ...texts],

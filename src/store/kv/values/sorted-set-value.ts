@@ -9,10 +9,13 @@ import { ChangeLog, type Changes } from './change-log.ts';
 import type { Collection, CollectionType, Tracked } from './collection.ts';
 import { hashText, mix } from './content-hash.ts';
 import { LISTPACK_ELEMENTS, LISTPACK_TEXT } from './encoding-limits.ts';
-import { ScoreTree, type Visit } from './score-tree.ts';
-import { type Page, TextMap } from './text-map.ts';
+import { IndexedScores } from './indexed-scores.ts';
+import { PackedScores, putScore } from './packed-scores.ts';
+import { type PackedContent, putText } from './packed-texts.ts';
+import type { Visit } from './score-tree.ts';
+import type { Page } from './text-map.ts';
 
-const SCORE_BYTES = 8;
+export const SCORE_BYTES = 8;
 /** Number of members that `blocks` returns at a time. */
 let TAKEN_AT_ONCE = 256;
 
@@ -22,12 +25,17 @@ shrinkable(size => {
 
 export class SortedSetValue implements Collection {
   readonly type = 'zset';
-  #scores = new TextMap<number>();
-  #order = new ScoreTree();
-  #hash = 0;
-  #byteSize = 0;
+  #scores: IndexedScores | PackedScores;
+  #hash: number;
+  #byteSize: number;
   /** Null unless the changes are tracked. */
   changes: Changes<SortedSetValue> | null = null;
+
+  constructor(packed?: PackedContent) {
+    this.#scores = packed === undefined ? new IndexedScores() : new PackedScores(packed.texts, packed.size);
+    this.#hash = packed?.contentHash ?? 0;
+    this.#byteSize = packed?.byteSize ?? 0;
+  }
 
   get size(): number {
     return this.#scores.size;
@@ -56,19 +64,18 @@ export class SortedSetValue implements Collection {
 
   /** Returns undefined if the member does not exist. */
   scoreOf(member: string): number | undefined {
-    return this.#scores.get(member);
+    return this.#used().get(member);
   }
 
   /** Sets the score of a member. Returns true if the member is new. Minus zero is stored as zero. */
   set(member: string, given: number): boolean {
     const score = given === 0 ? 0 : given;
-    const before = this.#scores.set(member, score);
+    const before = this.#used(member.length + SCORE_BYTES).set(member, score);
     if (before === score) return false;
     const textHash = hashText(member);
     if (before === undefined) this.#byteSize += member.length + SCORE_BYTES;
-    else this.#takeOut(member, textHash, before);
-    this.#order.insert(score, member);
-    this.#hash = (this.#hash + memberHash(member, textHash, score)) | 0;
+    else this.#hash = (this.#hash - scoredHashOf(textHash, member.length, before)) | 0;
+    this.#hash = (this.#hash + scoredHashOf(textHash, member.length, score)) | 0;
     this.changes?.add(member.length, set =>
       before === undefined ? set.delete(member) : set.set(member, before),
     );
@@ -76,9 +83,9 @@ export class SortedSetValue implements Collection {
   }
 
   delete(member: string): boolean {
-    const score = this.#scores.take(member);
+    const score = this.#used().take(member);
     if (score === undefined) return false;
-    this.#takeOut(member, hashText(member), score);
+    this.#hash = (this.#hash - scoredHashOf(hashText(member), member.length, score)) | 0;
     this.#byteSize -= member.length + SCORE_BYTES;
     this.changes?.add(member.length, set => set.set(member, score));
     return true;
@@ -89,12 +96,12 @@ export class SortedSetValue implements Collection {
    * score.
    */
   rankOf(score: number, member: string | null): number {
-    return this.#order.rankOf(score, member);
+    return this.#used().rankOf(score, member);
   }
 
   /** Visits the members from rank `start` (included) to `end` (not included), in reverse order if `backwards`. */
   visit(start: number, end: number, visit: Visit, backwards = false): void {
-    this.#order.visit(start, end, visit, backwards);
+    this.#used().visit(start, end, visit, backwards);
   }
 
   /** Returns member and score at each of `ranks`, which must be less than the size. */
@@ -122,7 +129,7 @@ export class SortedSetValue implements Collection {
 
   /** Returns about `count` members in an order that changes of other members and of scores do not affect. See `TextMap.page`. */
   page(cursor: number, count: number, isExact = true): Page<number> {
-    return this.#scores.page(cursor, count, isExact);
+    return this.#unpacked().page(cursor, count, isExact);
   }
 
   track(): Tracked<SortedSetValue> {
@@ -132,7 +139,6 @@ export class SortedSetValue implements Collection {
   copy(): SortedSetValue {
     const copy = new SortedSetValue();
     copy.#scores = this.#scores.copy();
-    copy.#order = this.#order.copy();
     copy.#hash = this.#hash;
     copy.#byteSize = this.#byteSize;
     return copy;
@@ -143,7 +149,7 @@ export class SortedSetValue implements Collection {
   }
 
   frozenTexts(): Generator<string, undefined> {
-    return textsOf(this.#order.copy());
+    return textsOf(this.#scores instanceof PackedScores ? this.#scores.copy() : this.#scores.frozenOrder());
   }
 
   addTexts(texts: readonly string[]): void {
@@ -151,13 +157,32 @@ export class SortedSetValue implements Collection {
       this.set(texts[at] ?? '', parseDouble(texts[at + 1] ?? '') ?? 0);
   }
 
-  #takeOut(member: string, textHash: number, score: number): void {
-    this.#order.remove(score, member);
-    this.#hash = (this.#hash - memberHash(member, textHash, score)) | 0;
+  /** Writes the members as `PackedScores` has them. Returns the position after them. */
+  pack(to: Uint8Array, start: number): number {
+    if (this.#scores instanceof PackedScores) return this.#scores.pack(to, start);
+    let end = start;
+    this.#scores.visit(0, this.size, (member, score) => {
+      end = putScore(score, to, putText(member, to, end));
+    });
+    return end;
+  }
+
+  /** Returns the members for one operation. */
+  #used(addedBytes = 0): IndexedScores | PackedScores {
+    const scores = this.#scores;
+    return scores instanceof PackedScores && scores.isHot(addedBytes) ? this.#unpacked() : scores;
+  }
+
+  #unpacked(): IndexedScores {
+    if (this.#scores instanceof IndexedScores) return this.#scores;
+    const scores = new IndexedScores();
+    this.#scores.visit(0, this.size, (member, score) => scores.set(member, score));
+    this.#scores = scores;
+    return scores;
   }
 }
 
-function* textsOf(order: ScoreTree): Generator<string, undefined> {
+function* textsOf(order: Pick<PackedScores, 'size' | 'visit'>): Generator<string, undefined> {
   for (let start = 0; start < order.size; start += TAKEN_AT_ONCE) {
     const texts: string[] = [];
     order.visit(start, start + TAKEN_AT_ONCE, (member, score) => texts.push(member, formatDouble(score)));
@@ -168,10 +193,10 @@ function* textsOf(order: ScoreTree): Generator<string, undefined> {
 const scoreBits = new DataView(new ArrayBuffer(8));
 
 /** @param textHash hash of the member's text */
-function memberHash(member: string, textHash: number, score: number): number {
+export function scoredHashOf(textHash: number, memberBytes: number, score: number): number {
   scoreBits.setFloat64(0, score, true);
   const scored = mix(mix(textHash, scoreBits.getInt32(0, true)), scoreBits.getInt32(4, true));
-  return mix(scored, member.length);
+  return mix(scored, memberBytes);
 }
 
 export const SORTED_SET_TYPE: CollectionType<SortedSetValue> = {
@@ -179,7 +204,7 @@ export const SORTED_SET_TYPE: CollectionType<SortedSetValue> = {
   snapshotNumber: 4,
   etcdLetter: 'z',
   textsPerElement: 2,
-  create: () => new SortedSetValue(),
+  create: packed => new SortedSetValue(packed),
   commands: {
     read: key => ['ZRANGE', key, '0', '-1', 'WITHSCORES'],
     add: (key, texts) => ['ZADD', key, ...texts.map((_, at) => texts[at ^ 1] ?? '')],

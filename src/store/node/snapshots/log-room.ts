@@ -44,13 +44,13 @@ export class LogRoom {
       this.#roomBytes = this.#measure();
     }
     if (logBytes < STEP_BYTES || logBytes < NEW_LOG_SHARE * this.#roomBytes) return false;
-    return logBytes >= MIN_SHARE_OF_STATE * this.#machine.byteSize;
+    return logBytes >= MIN_SHARE_OF_STATE * this.#machine.snapshotBytes;
   }
 
   #measure(): number {
     return Math.max(
       0,
-      (this.#environment.freeBytes?.() ?? Number.POSITIVE_INFINITY) - this.#machine.byteSize,
+      (this.#environment.freeBytes?.() ?? Number.POSITIVE_INFINITY) - this.#machine.snapshotBytes,
     );
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Tests that the data limit counts what each shape of data takes in the heap.
+ * Tests that the data limit counts what each shape of data takes in memory.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { isErrorReply } from '../../../../src/store/kv/replies/reply.ts';
 import { eventually } from '../../../helpers/serve.ts';
 import { Replica, takeChunks } from '../replica.ts';
 
-/** Heap per counted byte. Appended strings come close to the maximum. */
+/** Memory per counted byte. Appended strings come close to the maximum. */
 const MAX_FACTOR = 1.5;
 const MIN_FACTOR = 0.5;
 /** Each shape grows to this size, so that the fixed costs of a store do not matter. */
@@ -32,9 +32,10 @@ const SHAPES: Readonly<Record<string, (step: number) => string>> = {
   'hashes that have lost their field TTL': at =>
     `hsetex k${at} ex 999 fields 1 f v;hpersist k${at} fields 1 f`,
   'a large hash with field TTLs': at => `hsetex k ex 999 fields 10 ${texts(20, at)}`,
-  'a long stream': at => `xadd k * field ${text(at)}`,
+  'small collections that have grown': at => `hset k${at} ${texts(2, at)};hset k${at >> 1} ${texts(2, -at)}`,
+  'a long stream': at => `xadd k * field ${text(at)};`.repeat(10).slice(0, -1),
   'stream entries with many fields': at => `xadd k * ${texts(40, at)}`,
-  'deleted stream entries': at => `xadd k ${at + 1} field ${text(at)};xdel k ${at % 50 === 0 ? 0 : at + 1}`,
+  'deleted stream entries': at => `xadd k ${at + 1} ${texts(10, at)};xdel k ${at % 50 === 0 ? 0 : at + 1}`,
   'small streams with a pending entry': at =>
     `xadd k${at} * f v;xgroup create k${at} g 0;xreadgroup group g c streams k${at} >`,
   'consumer groups': at => `xgroup create k${at >> 4} ${text(at)} 0 mkstream`,
@@ -60,6 +61,7 @@ const library = (at: number): string =>
 
 function filled(shape: (step: number) => string): Replica {
   const replica = new Replica();
+  replica.machine.limitOpenCollections(COUNTED_BYTES / 20);
   for (let step = 0; replica.machine.byteSize < COUNTED_BYTES && step < MAX_STEPS; step++) {
     const lines = shape(step).split(';');
     assert.equal(replica.runAll(lines.map(line => line.split(' '))).filter(isErrorReply), []);
@@ -72,15 +74,22 @@ function heapBytes(): number {
   return getHeapStatistics().used_heap_size;
 }
 
-/** Returns the heap that the replica frees when it is dropped, per counted byte. */
+/** Returns the memory of the keys outside the heap, without the free parts of the chunks. */
+function tableBytes({ databases }: Replica): number {
+  const { log, slots, index } = databases.at(0).table;
+  const chunks = new Set(Array.from({ length: slots.length }, (_, slot) => log.chunkOf(slots.get(slot))));
+  return [...chunks].reduce((sum, { live }) => sum + live, index.memoryBytes + slots.memoryBytes);
+}
+
+/** Returns the memory that the replica frees when it is dropped, per counted byte. */
 async function factorOf(
   make: () => Replica,
   size: 'byteSize' | 'memoryBytes' = 'byteSize',
   minFactor = MIN_FACTOR,
 ): Promise<number> {
-  const held = [make().machine];
-  const countedBytes = held[0]?.[size] ?? 0;
-  const before = heapBytes();
+  const held = [make()];
+  const countedBytes = held[0]?.machine[size] ?? 0;
+  const before = heapBytes() + (held.map(tableBytes)[0] ?? 0);
   held.pop();
   // The optimizing compiler can hold any part of the replica for a while.
   return eventually(`the replica frees more than ${minFactor} bytes per counted byte`, async () => {
@@ -98,7 +107,7 @@ for (const [name, shape] of Object.entries(SHAPES)) {
 
 const OVERCOUNTED: typeof SHAPES = {
   'lists of digits': at => `rpush k${at}${' 1'.repeat(1000)}`,
-  'stream entries of digits': () => `xadd k *${' f 1'.repeat(40)}`,
+  'stream entries of digits': () => `xadd k * ${texts(40, 0).replaceAll(' ', ' 1 ')} 1`,
   'sets of a few members': at => `sadd k${at} ${texts(16, at)}`,
   'hashes of a few flags': at => `hset k${at} ${texts(16, at).replaceAll(' ', ' 1 ')} 1`,
 };

@@ -12,6 +12,7 @@ import type { Reply } from '../../../../src/store/kv/replies/reply.ts';
 import { DATABASE_COUNT, Databases } from '../../../../src/store/kv/store/databases.ts';
 import type { HashWords } from '../../../../src/store/kv/store/hash-terms.ts';
 import {
+  CollectionTotals,
   DEADLINE_OVERHEAD,
   KEY_OVERHEAD,
   memoryOfValue,
@@ -74,6 +75,15 @@ class PlainStore {
     const bytes = this.#slots.reduce((sum, { key, value }) => sum + key.length + memoryOfValue(value), 0);
     return bytes + KEY_OVERHEAD * this.size + DEADLINE_OVERHEAD * this.volatileCount;
   }
+
+  get totals(): CollectionTotals {
+    const totals = new CollectionTotals();
+    for (const { value } of this.#slots) totals.add(value, 1);
+    return totals;
+  }
+
+  /** This store packs nothing. */
+  readonly openBytes = 0;
 
   get volatileCount(): number {
     return this.#slots.filter(({ deadlineMs }) => deadlineMs !== 0).length;

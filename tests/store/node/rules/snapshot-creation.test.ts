@@ -138,6 +138,8 @@ test('a request is refused while a backup copies the state', () => {
 test('data that does not match its hash never replaces the log, and an audit does not clear the node', () => {
   const { script, a, b } = withLeader({ environment: { verifiesEntry: () => false } });
   b.write('rpush jobs one');
+  // Only the object has the second item. The first push alone leaves the list packed.
+  b.write('rpush jobs two');
   script.ended(a.control({ kind: 'audit' }));
   const jobs = b.machine.inspect(0).peek('jobs')?.value;
   assert.ok(jobs instanceof ListValue);

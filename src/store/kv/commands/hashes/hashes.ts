@@ -162,9 +162,7 @@ function hgetall(context: Context, args: readonly string[]): Reply | PausingRepl
   if (hash === undefined) return EMPTY_MAP;
   if (hash.walkedCount > LONG_ELEMENTS)
     return gather(flat(hash.frozenEntries()), items => ({ kind: 'map', items }));
-  const items: string[] = [];
-  for (const [field, value] of hash.entries()) items.push(field, value);
-  return { kind: 'map', items };
+  return { kind: 'map', items: hash.pairs() };
 }
 
 /** Returns all fields (0) or all values (1). */

@@ -81,7 +81,8 @@ const NO_FIELDS: Record<keyof Command, undefined> = {
 // biome-ignore format: only the names matter
 const NO_COST_FIELDS: Record<keyof Cost, undefined> = {
   estimate: undefined, reach: undefined, weight: undefined, revisedWeight: undefined, setupSteps: undefined,
-  resultSteps: undefined, amplifies: undefined, repeats: undefined, sizedBelowLevel: undefined, wasAlwaysTimed: undefined,
+  resultSteps: undefined, amplifies: undefined, unpacks: undefined, repeats: undefined, sizedBelowLevel: undefined,
+  wasAlwaysTimed: undefined,
 };
 
 /** Rows have many shapes, so the engine must search for each field of a row. These copies all have the same fields in the same order. */

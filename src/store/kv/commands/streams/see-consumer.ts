@@ -8,7 +8,7 @@ import type { Context } from '../../execution/command.ts';
 import { REDIS_8_LEVEL } from '../../level.ts';
 import { NAME_TOO_LONG } from '../../limits.ts';
 import { limitError } from '../../replies/limit-errors.ts';
-import type { EntryHead } from '../../store/entry.ts';
+import type { Entry } from '../../store/entry.ts';
 import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.ts';
 
 export const LONG_NAME = limitError(`ERR ${NAME_TOO_LONG}`);
@@ -27,12 +27,7 @@ export function seeConsumer(context: Context, key: string, group: ConsumerGroup,
  * Records that a consumer has asked for entries and got none. For a known consumer, that is no change of the key: it must not abort transactions.
  * A partial store would have to write each poll to its source, so it records only a new consumer.
  */
-export function seeIdleConsumer(
-  context: Context,
-  entry: EntryHead,
-  group: ConsumerGroup,
-  name: string,
-): void {
+export function seeIdleConsumer(context: Context, entry: Entry, group: ConsumerGroup, name: string): void {
   const { store, nowMs } = context;
   const known = group.consumer(name);
   if (known === undefined) {

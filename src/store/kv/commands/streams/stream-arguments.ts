@@ -4,6 +4,7 @@
  * @module
  */
 import { type ErrorReply, error, type Reply } from '../../replies/reply.ts';
+import type { StreamEntry } from '../../values/stream/packed-entries.ts';
 import {
   FIRST_ID,
   formatId,
@@ -15,7 +16,6 @@ import {
   type StreamId,
   streamId,
 } from '../../values/stream/stream-id.ts';
-import type { StreamEntry } from '../../values/stream/stream-node.ts';
 
 export const INVALID_ID = error('ERR Invalid stream ID specified as stream command argument');
 const INVALID_START = error('ERR invalid start ID for the interval');

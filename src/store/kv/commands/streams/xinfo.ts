@@ -7,6 +7,7 @@
 import type { Command, Context } from '../../execution/command.ts';
 import { WRONG } from '../../execution/context.ts';
 import { STREAM_INFO } from '../../execution/costs.ts';
+import { RESULT_TOO_LARGE } from '../../execution/entry-budget.ts';
 import { parsePosition } from '../../numbers/integer.ts';
 import {
   NO_SUCH_KEY,
@@ -21,6 +22,7 @@ import type { IdMap } from '../../values/stream/id-map.ts';
 import { lagOf } from '../../values/stream/read-count.ts';
 import { FIRST_ID, formatId, LAST_ID, type StreamId } from '../../values/stream/stream-id.ts';
 import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { isRangeTooLarge } from './reply-room.ts';
 import { entryReply } from './stream-arguments.ts';
 import { noSuchGroup, wrongSubcommandSyntax } from './xgroup.ts';
 import { firstReplies } from './xrange.ts';
@@ -172,6 +174,7 @@ function streamInfo(
       'last-entry': last === undefined ? NIL : entryReply(last),
     });
   }
+  if (isRangeTooLarge(context, stream, [FIRST_ID, LAST_ID], count)) return RESULT_TOO_LARGE;
   return map({
     ...common,
     entries: firstReplies(stream.range(FIRST_ID, LAST_ID), count),

@@ -7,14 +7,16 @@
 import type { Command, Context, PausingReply } from '../../execution/command.ts';
 import { WRONG } from '../../execution/context.ts';
 import { STREAM_RANGE } from '../../execution/costs.ts';
+import { RESULT_TOO_LARGE } from '../../execution/entry-budget.ts';
 import { ONE_KEY } from '../../execution/key-places.ts';
 import { gather, inSteps } from '../../execution/steps.ts';
 import { parsePosition } from '../../numbers/integer.ts';
 import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.ts';
 import { EMPTY_ARRAY, type ErrorReply, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
-import type { StreamEntry } from '../../values/stream/stream-node.ts';
+import type { StreamEntry } from '../../values/stream/packed-entries.ts';
 import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { isRangeTooLarge } from './reply-room.ts';
 import { entryReply, isStreamId, parseRangeEnd, parseRangeStart } from './stream-arguments.ts';
 
 function parseCount(options: readonly string[]): number | ErrorReply {
@@ -45,6 +47,7 @@ function range(
   if (stream === WRONG) return WRONG_TYPE;
   if (stream === undefined) return EMPTY_ARRAY;
   if (count === 0) return NULL_ARRAY;
+  if (isRangeTooLarge(context, stream, [start, end], count)) return RESULT_TOO_LARGE;
   const entriesOf = (from: StreamValue) => (isReversed ? from.downFrom(end, start) : from.range(start, end));
   if (Math.min(count, stream.size) <= LONG_ELEMENTS) return firstReplies(entriesOf(stream), count);
   // The ids of a short range in a long stream do not show that it is short.

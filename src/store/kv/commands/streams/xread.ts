@@ -10,7 +10,7 @@ import { WRONG } from '../../execution/context.ts';
 import { reweighted, STREAM, STREAM_WRITE } from '../../execution/costs.ts';
 import { RESULT_TOO_LARGE } from '../../execution/entry-budget.ts';
 import { firstStep, gather, inSteps } from '../../execution/steps.ts';
-import { REDIS_8_LEVEL } from '../../level.ts';
+import { PACKED_LEVEL, REDIS_8_LEVEL } from '../../level.ts';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.ts';
 import { WRONG_TYPE } from '../../replies/error-replies.ts';
 import { type ErrorReply, error, NULL_ARRAY, type Reply } from '../../replies/reply.ts';
@@ -26,6 +26,7 @@ import {
   type StreamId,
 } from '../../values/stream/stream-id.ts';
 import type { StreamValue } from '../../values/stream/stream-value.ts';
+import { maxReadCount } from './reply-room.ts';
 import { hasUnread, returnedOf } from './returned-entries.ts';
 import { isLongNewName, LONG_NAME, noteGiven, seeConsumer, seeIdleConsumer } from './see-consumer.ts';
 import { entryReply, INVALID_ID, parseId } from './stream-arguments.ts';
@@ -53,7 +54,7 @@ interface Wanted {
 function resolve(context: Context, { streams, group, count }: ReadArguments): readonly Wanted[] | ErrorReply {
   const wanted: Wanted[] = [];
   // A command that names each stream once stays below this limit.
-  let bytesLeft = context.maxResultBytes;
+  let bytesLeft = context.maxResultBytes + (context.level < PACKED_LEVEL ? 0 : context.databases.savedBytes);
   for (const { key, after } of streams) {
     const value = context.collection(key, 'stream');
     if (value === WRONG) return WRONG_TYPE;
@@ -97,7 +98,7 @@ function xread(context: Context, args: readonly string[]): Reply | PausingReply 
   if ('kind' in parsed) return parsed;
   const wanted = resolve(context, parsed);
   if ('kind' in wanted) return wanted;
-  return firstStep(readNew(wanted, parsed.count));
+  return firstStep(readNew(wanted, Math.min(parsed.count, maxReadCount(context, wanted))));
 }
 
 function* readNew(wanted: readonly Wanted[], count: number): PausingReply {
@@ -121,7 +122,8 @@ function xreadgroup(context: Context, args: readonly string[]): Reply | PausingR
   if ('kind' in parsed) return parsed;
   const wanted = resolve(context, parsed);
   if ('kind' in wanted) return wanted;
-  return firstStep(deliver(context, wanted, parsed));
+  const count = Math.min(parsed.count, maxReadCount(context, wanted));
+  return firstStep(deliver(context, wanted, { ...parsed, count }));
 }
 
 function* deliver(context: Context, wanted: readonly Wanted[], parsed: ReadArguments): PausingReply {

@@ -13,8 +13,9 @@
 
 import { readListpack, writeListpack } from '../../bytes/listpack.ts';
 import { type Integer, parseInteger } from '../../numbers/integer.ts';
+import type { StreamEntry } from './packed-entries.ts';
 import { difference, msOf, type StreamId, sequenceOf, streamId, sumOf } from './stream-id.ts';
-import { pieceCount, type StreamEntry, StreamNode } from './stream-node.ts';
+import { pieceCount, StreamNode } from './stream-node.ts';
 
 const DELETED = 1;
 const SAME_NAMES = 2;
