@@ -359,7 +359,7 @@ ${panelTable()}
 | Log | \`·\` | An entry that a snapshot has replaced. |
 | Log | an entry in inverse video | The node does not know that the entry is committed. |
 | Log | \`◆\` | Your write is in this column. |
-| Log | an entry in the colour of errors | The leader will replace this entry. |
+| Log | an entry in the colour of errors | The leader's log does not have this entry. |
 
 Nodes report separately, so a panel can show them at slightly different moments.
 

@@ -199,7 +199,9 @@ function committedLines({ node, index, holders }: Standing, status: ClusterStatu
 
 function standingLines(standing: Standing, status: ClusterStatus): readonly string[] {
   const { fate, isForeign, voters, quorum, holders, node } = standing;
-  if (isForeign && distanceOf(node, status)?.isRepairable === false) return [brokenText(standing)];
+  const isKept =
+    standing.index <= (node.raft?.commit ?? 0) || distanceOf(node, status)?.isRepairable === false;
+  if (isForeign && isKept) return [brokenText(standing)];
   switch (fate) {
     case 'committed':
       return committedLines(standing, status);

@@ -40,18 +40,12 @@ function appendReply(message: SeenMessage, all: readonly SeenMessage[], status: 
   const { from, to, fields } = message;
   const index = numberOf(message, 'index');
   const { reason, effect } = decisionsAbout(message, all, status);
-  const then =
-    effect === undefined
-      ? ''
-      : effect.kind === 'stepped-back'
-        ? ` n${to} goes back, and continues with entry ${effect.nextIndex}.`
-        : ` n${to} learns of term ${numberOf(message, 'term')} and steps down.`;
+  const then = effect === undefined ? '' : ` n${to} goes back in its log to entry ${effect.nextIndex}.`;
   if (reason?.kind === 'leader-outdated')
-    return `n${from} rejects the message, because it is in the newer term ${reason.term}.${then}`;
+    return `n${from} rejects the message, because it is in the newer term ${reason.term}. n${to} steps down as soon as it learns of that term.`;
   if (reason?.kind === 'append-rejected')
     return `n${from} rejects the entries, because ${mismatchText(reason.previous, reason.ownTerm)}.${then}`;
-  if (index === 0)
-    return `n${from} replies in term ${numberOf(message, 'term')}, and confirms no entry.${then}`;
+  if (index === 0) return `n${from} replies in term ${numberOf(message, 'term')}, and confirms no entry.`;
   if (fields.reject === true) return `n${from} rejects what follows entry ${index}.${then}`;
   return `n${from} confirms to the leader n${to} that its log agrees up to entry ${index} and is on disk. When a majority has an entry of the leader's term, this entry and all earlier ones are committed.`;
 }

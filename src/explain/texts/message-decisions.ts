@@ -14,7 +14,7 @@ export interface MessageDecisions {
   /** Why the sender of a reply has refused, or why the receiver of a request for a vote is silent. */
   readonly reason?: DecisionOf<'vote-refused' | 'leader-outdated' | 'append-rejected', number> | undefined;
   /** What the leader has done about a rejection. */
-  readonly effect?: DecisionOf<'stepped-back' | 'stepped-down', number> | undefined;
+  readonly effect?: DecisionOf<'stepped-back', number> | undefined;
 }
 
 /** A voter reports only its newest refusal of each candidate, so only the newest request has a reason. */
@@ -58,11 +58,7 @@ function aboutAppendReply(
   if (fields.index === 0) {
     // In its own term, a leader can get index 0 from a follower with an empty log.
     if (requestOf(reply, all)?.fields.term === fields.term) return {};
-    const downs = leaders.filter(one => one.kind === 'stepped-down');
-    return {
-      reason: own.filter(one => one.kind === 'leader-outdated').find(({ leader }) => leader === to),
-      effect: downs.find(({ reason }) => reason.why === 'newer-term' && reason.from === from),
-    };
+    return { reason: own.filter(one => one.kind === 'leader-outdated').find(({ leader }) => leader === to) };
   }
   if (fields.reject !== true) return {};
   const rejections = own.filter(one => one.kind === 'append-rejected');

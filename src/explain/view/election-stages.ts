@@ -272,7 +272,8 @@ class RoundStages {
     // A candidate can give up with a majority, while its own vote is not on its disk. It then lacks no votes.
     if (votes.count === 0 || votes.count >= votes.quorum) return;
     const arrived = yesesOf(ballot).filter(({ from }) => ballot.votes.includes(from));
-    this.#add([{ kind: 'round-failed', node: candidate, votes, isPreVote: phase === 'preVote' }], {
+    const kind = campaign.isRunning === true ? 'votes-counted' : 'round-failed';
+    this.#add([{ kind, node: candidate, votes, isPreVote: phase === 'preVote' }], {
       arrived,
     });
   }

@@ -63,10 +63,12 @@ export function distanceOf({ raft }: NodeStatus, { nodes, leader, commit }: Clus
     end + 1,
     ...[own, theirs].flatMap(({ shape }) => shape.filter((_, at) => at % 2 === 0)),
   ];
-  const forks = places.filter(
-    index => index >= first && index <= last && contradicts(model, index, termIn(own, index) ?? 0),
+  const compared = places.filter(index => index >= first && index <= last);
+  const lastEqual = Math.max(
+    0,
+    ...compared.filter(index => !contradicts(model, index, termIn(own, index) ?? 0)),
   );
-  const common = Math.min(own.last, ...forks.map(index => index - 1));
+  const common = Math.min(own.last, ...compared.flatMap(index => (index > lastEqual ? index - 1 : [])));
   // One leader has written all entries of a term, so a log that has a later entry of that term has this one too.
   const isShared = theirs.shape.some((term, at) => at % 2 === 1 && term === termIn(own, common));
   return {

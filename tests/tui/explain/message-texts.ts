@@ -95,9 +95,9 @@ test('a rejection has the reason of the follower and the next step of the leader
   has(
     messageText(1, [append, refused], { raft }),
     "does not have the leader's entry 1281",
-    'continues with entry 1190',
+    'goes back in its log to entry 1190',
   );
-  assert.not.match(messageText(1, [append, { ...refused, fate: 'drop' }], { raft }), 'continues');
+  assert.not.match(messageText(1, [append, { ...refused, fate: 'drop' }], { raft }), 'goes back');
   has(messageText(1, [append, refused]), 'n3 rejects what follows entry 1281.\n');
   for (const reject of [false, true]) {
     const newer = messageOf(2, 3, 2, 'AppendEntriesReply', { term: 9, index: 0, reject });

@@ -58,6 +58,15 @@ test('a message is under way until it arrives, and lost if it never does', () =>
   assert.equal(fates(), ['append delivered', 'append drop']);
 });
 
+test('a message whose loss the trace has is under way until that loss', () => {
+  const replay = replayOf([0, start], [1, start], [0, message], [-1, { ev: 'lost', id: 5 }]);
+  const fateAt = (atMs: number): string | undefined => {
+    replay.moveTo(atMs);
+    return replay.messagesBetween(1, 0)[0]?.fate;
+  };
+  assert.equal([fateAt(2_000), fateAt(3_000)], ['held', 'drop']);
+});
+
 test('a program that tells nothing of a consensus has its standard error', () => {
   const replay = replayOf([0, start], [0, { ev: 'log', line: 'listening' }]);
   replay.moveTo(replay.endMs);

@@ -26,10 +26,13 @@ class TracedMessages {
   readonly #events: readonly TracedEvent[];
   /** Positions of the `deliver` events, by the id of the message. */
   readonly #arrivals = new Map<number, number[]>();
+  /** The same for the `lost` events. An older trace has none. */
+  readonly #losses = new Map<number, number>();
 
   constructor(events: readonly TracedEvent[]) {
     this.#events = events;
     for (const [position, { kind, message }] of events.entries()) {
+      if (kind === 'lost' && message !== null) this.#losses.set(message.id, position);
       if (kind !== 'deliver' || message === null) continue;
       const arrivals = this.#arrivals.get(message.id);
       if (arrivals === undefined) this.#arrivals.set(message.id, [position]);
@@ -50,14 +53,15 @@ class TracedMessages {
     return seen.reverse();
   }
 
-  /** Determines the fate of a message at `position`: it is held if it arrives later, and lost if it never arrives. */
+  /** Determines the fate of a message at `position`: it is held until it arrives or is lost. */
   #seen(sent: TracedEvent, at: number, position: number): SeenMessage {
     const { message } = sent;
     const { id = 0, to = 0, src = '', dest = '', body = '' } = message ?? {};
     const all = this.#arrivals.get(id) ?? [];
     const arrived = all.filter(arrival => arrival < position);
     const last = arrived.at(-1);
-    const fate = last !== undefined ? 'delivered' : all.length > 0 ? 'held' : 'drop';
+    const isSettledLater = all.length > 0 || (this.#losses.get(id) ?? -1) >= position;
+    const fate = last !== undefined ? 'delivered' : isSettledLater ? 'held' : 'drop';
     const settledAtMs = (last === undefined ? undefined : this.#events[last]?.atMs) ?? sent.atMs;
     const fields = message?.kind ? message.fields : { id, src, dest, body };
     const kind = message?.kind || (/"type":"([^"]*)"/.exec(body)?.[1] ?? 'message');

@@ -66,6 +66,8 @@ export interface Campaign {
   /** The leaders that have stepped down during the round: because of the candidate's term, or for a reason of their own. */
   readonly deposed: readonly Decided<'stepped-down'>[];
   readonly hasWon: boolean;
+  /** Set if the record has ended before the round, which the candidate may still win. */
+  readonly isRunning?: true;
   /** The cluster when the last vote for the winner arrived. */
   readonly atWin?: StatusExcerpt | undefined;
   /** The first message of the winner to each node. Empty if the candidate has not won. */

@@ -141,7 +141,9 @@ export class Episodes {
     }
     const shown = new Map<Begun | undefined, Episode>();
     const show = (round: readonly Begun[], otherFailures: number): void => {
-      const campaigns: Round = structuredClone(round.map(({ campaign }) => campaign));
+      const campaigns: Round = structuredClone(
+        round.map(({ campaign, isOver }) => (isOver ? campaign : { ...campaign, isRunning: true as const })),
+      );
       const { nodes = [], voters = null, before } = round[0] ?? {};
       shown.set(round[0], { kind: 'round', before, nodes, voters, campaigns, otherFailures });
     };

@@ -21,10 +21,7 @@ const MAX_REJECTIONS = 12;
 /** A decision that names nodes by their numbers. */
 export type NodeDecision = Decision<number>;
 export type Refusal = DecisionOf<'vote-refused', number>;
-export type Rejection = DecisionOf<
-  'leader-outdated' | 'append-rejected' | 'stepped-back' | 'stepped-down',
-  number
->;
+export type Rejection = DecisionOf<'leader-outdated' | 'append-rejected' | 'stepped-back', number>;
 
 /** Identifies a decision of one node. `epoch` counts the starts of the node, and `number` its decisions since the start. */
 export interface DecisionMark {
@@ -93,6 +90,10 @@ export class DecisionLog implements DecisionListener {
 
   stepped(step: ElectionStep): void {
     if (step.kind === 'became') this.#enter(step.term);
+    // An outdated refusal must not explain the next request of its candidate.
+    if (step.kind === 'granted') this.#refusals.delete(nodeOf(step.candidate));
+    for (const [candidate, { reason }] of step.kind === 'became' ? this.#refusals : [])
+      if (reason.why === 'hears-leader') this.#refusals.delete(candidate);
     this.#reporter.stepped(step);
   }
 
@@ -108,13 +109,11 @@ export class DecisionLog implements DecisionListener {
         break;
       case 'stepped-down':
         this.#lastStepDown = decision;
-        if (decision.reason.why === 'newer-term') this.#enter(decision.reason.term);
-        this.#keep(decision);
         break;
       case 'leader-outdated':
       case 'append-rejected':
       case 'stepped-back':
-        this.#keep(decision);
+        this.#rejections = [...this.#rejections.slice(1 - MAX_REJECTIONS), decision];
         break;
       default:
     }
@@ -125,10 +124,6 @@ export class DecisionLog implements DecisionListener {
     this.#term = term;
     this.#refusals.clear();
     this.#rejections = [];
-  }
-
-  #keep(rejection: Rejection): void {
-    this.#rejections = [...this.#rejections.slice(1 - MAX_REJECTIONS), rejection];
   }
 
   /** The mark of the newest decision. */
