@@ -59,5 +59,6 @@ export const ROWS: readonly Row[] = [
   { name: 'conversations', load: testFile('harness/conversations/correct-stores') },
   { name: 'raft-scenes', load: () => import('./rows/raft-scenes.ts') },
   { name: 'tui-session', load: testFile('tui/random-session') },
+  { name: 'statements', shares: 2, load: testFile('explain/judge/statements') },
   { name: 'checker', load: () => import('./rows/checker.ts') },
 ];

@@ -8,8 +8,7 @@
 import { StatusBoard } from '../../../src/cluster/control/status/status-board.ts';
 import { Router } from '../../../src/cluster/router/router.ts';
 import type { LinkFaults } from '../../../src/contract/link-faults.ts';
-import type { ClusterStatus, NodeState, RaftStatus } from '../../../src/contract/status/status.ts';
-import type { LinkMessages } from '../../../src/explain/view/link-messages.ts';
+import type { ClusterStatus, NodeState } from '../../../src/contract/status/status.ts';
 import type { ControlRequest } from '../../../src/store/node/control.ts';
 import { nodeIndex } from '../../../src/store/node/peer-id.ts';
 import type { Frame, MessageKind } from '../../../src/store/node/wire/frame.ts';
@@ -24,28 +23,11 @@ import {
 const LATENCY_MS = 1;
 const WRITE_LIMIT_MS = 3_000;
 
-/** A frame that a node has received, and the node's state before that. */
-interface Taken {
-  readonly from: number;
-  readonly settledAtMs: number;
-  readonly state: RaftStatus;
-}
-
-interface Answered {
-  readonly from: number;
-  readonly to: number;
-  readonly atMs: number;
-  readonly after: Taken;
-}
-
 export class ObservedCluster extends Cluster {
   readonly router: Router;
   readonly #board: StatusBoard;
   readonly #states: NodeState[];
   readonly #told: number[];
-  #taken: Taken | null = null;
-  /** Messages that nodes sent while they processed a received frame. */
-  readonly sent: Answered[] = [];
 
   constructor(size: number, options: Omit<ClusterOptions, 'size'> = {}) {
     super({ ...options, size });
@@ -86,23 +68,18 @@ export class ObservedCluster extends Cluster {
 
   #attach(node: number): void {
     this.router.attach(node, frame => {
-      const settledAtMs = this.nowMs;
       this.at(LATENCY_MS, () => {
         const { driver } = this.member(node);
         if (driver === null) return;
-        this.#taken = { from: frame.from, settledAtMs, state: driver.status().raft };
         driver.receive(frame);
         this.turn(node);
-        this.#taken = null;
       });
       return true;
     });
   }
 
   protected override transmit(frame: Frame): void {
-    const { from, to } = frame;
     this.onFrame?.(frame);
-    if (this.#taken?.from === to) this.sent.push({ from, to, atMs: this.nowMs, after: this.#taken });
     this.router.receive(frame);
   }
 
@@ -252,8 +229,4 @@ export class ObservedCluster extends Cluster {
   }
 
   /** Returns the messages in both directions. They are recorded from the first call on. */
-  messages(from: number, to: number): LinkMessages {
-    const { messages } = this.router.tap.between(from, to);
-    return { link: { from, to }, messages, epochMs: 0, problem: '' };
-  }
 }

@@ -25,7 +25,7 @@ const GONE: Explained = { title: 'A message', lines: ['It was too long ago to be
 const BUTTONS = { restart: 'Choose “Start”', resume: 'Choose “Go on”' };
 
 /** The picture shows each node as it is now, so the texts must not use its last report. */
-function statusOf({ control, experiment, machine }: LabSession): ExplainedStatus {
+export function statusOf({ control, experiment, machine }: LabSession): ExplainedStatus {
   const switches = storyOf(experiment) === null ? machine.runtime.spec.config.switches : PAPER_CONFIG;
   const turnedOff = [
     ...(hasTimers(experiment) ? [] : (['timers'] as const)),
@@ -44,18 +44,27 @@ function statusOf({ control, experiment, machine }: LabSession): ExplainedStatus
   return { ...status, nodes, commit, turnedOff };
 }
 
-export function explainFlight(session: LabSession, id: number): Explained {
-  const { flights, nowMs, startedAtMs } = session;
+/** Returns a message with all others between its two nodes; null if the log no longer has it. */
+export function flightOf(
+  { flights, nowMs }: LabSession,
+  id: number,
+): { readonly message: SeenMessage; readonly messages: readonly SeenMessage[] } | null {
   const found = flights.kept.find(flight => flight.id === id);
-  if (found === undefined) return GONE;
+  if (found === undefined) return null;
   const between = flights.kept.filter(
     ({ from, to }) => (from === found.from && to === found.to) || (from === found.to && to === found.from),
   );
-  const messages = between.map(flight => seenAt(flight, nowMs));
-  const link = { from: found.from, to: found.to };
+  return { message: seenAt(found, nowMs), messages: between.map(flight => seenAt(flight, nowMs)) };
+}
+
+export function explainFlight(session: LabSession, id: number): Explained {
+  const found = flightOf(session, id);
+  if (found === null) return GONE;
+  const { message, messages } = found;
+  const link = { from: message.from, to: message.to };
   const { title, lines } = explainMessage(
-    seenAt(found, nowMs),
-    { link, messages, epochMs: startedAtMs, problem: '' },
+    message,
+    { link, messages, epochMs: session.startedAtMs, problem: '' },
     statusOf(session),
   );
   return { title: title.replace(/, [\d:.]+$/, ''), lines };

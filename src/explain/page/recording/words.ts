@@ -87,16 +87,22 @@ function logText(before: View, now: View): string {
     .join(' · ');
 }
 
-/** An entry of another term at the same index is another entry. If the recording lacks a term, the sentence has no count. */
-function commitText({ nodes, commit }: View): string {
+/** An entry of another term at the same index is another entry. Returns null if the recording lacks a term. */
+export function holdersOfCommit({ nodes, commit }: View): number | null {
   const knowing = nodes.filter(node => node.commit >= commit);
   const term = knowing.map(node => termIn(node, commit)).find(known => known !== null);
   const otherTerms = nodes
     .filter(node => node.commit < commit && node.last >= commit)
     .map(node => termIn(node, commit));
   const isUnknown = otherTerms.some(other => other === null || term === undefined);
-  const holders = knowing.length + otherTerms.filter(other => other === term).length;
-  const copies = isUnknown ? '' : `: ${holders} of ${nodes.length} ${holders === 1 ? 'has' : 'have'} it`;
+  return isUnknown ? null : knowing.length + otherTerms.filter(other => other === term).length;
+}
+
+function commitText(view: View): string {
+  const { nodes, commit } = view;
+  const holders = holdersOfCommit(view);
+  const copies =
+    holders === null ? '' : `: ${holders} of ${nodes.length} ${holders === 1 ? 'has' : 'have'} it`;
   return `entry ${commit} is committed${copies}`;
 }
 
