@@ -44,7 +44,7 @@ function appendReply(message: SeenMessage, all: readonly SeenMessage[], status: 
   if (reason?.kind === 'leader-outdated')
     return `n${from} rejects the message, because it is in the newer term ${reason.term}. n${to} steps down as soon as it learns of that term.`;
   if (reason?.kind === 'append-rejected')
-    return `n${from} rejects the entries, because ${mismatchText(reason.previous, reason.ownTerm)}.${then}`;
+    return `n${from} rejects the entries, because ${mismatchText(reason)}.${then}`;
   if (index === 0) return `n${from} replies in term ${numberOf(message, 'term')}, and confirms no entry.`;
   if (fields.reject === true) return `n${from} rejects what follows entry ${index}.${then}`;
   return `n${from} confirms to the leader n${to} that its log agrees up to entry ${index} and is on disk. When a majority has an entry of the leader's term, this entry and all earlier ones are committed.`;

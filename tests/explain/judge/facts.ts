@@ -111,11 +111,16 @@ const CHECKS: { readonly [Kind in Fact['kind']]?: (fact: FactOf<Kind>, witness: 
       ({ from, message, before }) => from === leader && message.term < term && before.term === term,
     ),
   offered: ({ leader, previous }, { handled }) => handled.some(one => isOffer(one, leader, previous)),
-  'append-rejected': ({ leader, previous, ownTerm }, { handled }) =>
-    handled.some(
-      one =>
-        isOffer(one, leader, previous) && isRejection(one) && one.before.termOf(previous.index) === ownTerm,
-    ),
+  'append-rejected': ({ leader, previous, ownTerm, isCommitted = false }, { handled }) =>
+    handled.some(one => {
+      const { message, before } = one;
+      const isSent =
+        message.type === 'AppendEntries' &&
+        message.entries.some(({ index, term }) => index === previous.index && term === previous.term);
+      const isOwn =
+        before.termOf(previous.index) === ownTerm && isCommitted === before.commit >= previous.index;
+      return isRejection(one) && isOwn && (isOffer(one, leader, previous) || (isCommitted && isSent));
+    }),
   'stepped-back': ({ follower, rejected, nextIndex }, { handled }) =>
     handled.some(({ from, message, replies, next, before }) => {
       const [sent] = replies.filter(reply => reply.type === 'AppendEntries');

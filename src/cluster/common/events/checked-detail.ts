@@ -115,7 +115,12 @@ const REPORTS: {
   'snapshot-sent': { follower: number, index: number },
   'snapshot-accepted': { leader: number, index: number },
   offered: { leader: number, previous: entry, isEarlier: flag },
-  'append-rejected': { leader: number, previous: entry, ownTerm: value => value === null || number(value) },
+  'append-rejected': {
+    leader: number,
+    previous: entry,
+    ownTerm: value => value === null || number(value),
+    isCommitted: optional(flag),
+  },
   conflict: { leader: number, own: entry, leadersTerm: number },
   deleted: { leader: number, first: entry, last: entry, isBySnapshot: optional(flag) },
   'snapshot-part': { leader: number, receivedBytes: number, totalBytes: number },

@@ -5,7 +5,12 @@
  * @module
  */
 import type { Deletion } from '../../../store/node/trace/repair-watch.ts';
-import type { EntryPosition, RefusalReason, StepDownReason } from '../../../store/raft/types/decision.ts';
+import type {
+  DecisionOf,
+  EntryPosition,
+  RefusalReason,
+  StepDownReason,
+} from '../../../store/raft/types/decision.ts';
 
 /** The tour states this half of a rule first, and then shows the reason. */
 export const COUNTS_OWN_TERM = 'A leader counts copies only for entries of its own term';
@@ -94,6 +99,14 @@ export function stepDownText(reason: StepDownReason<number>): string {
   }
 }
 
-/** Returns a clause about the follower. @param previous the leader's entry that precedes the new ones */
-export const mismatchText = (previous: EntryPosition, ownTerm: number | null): string =>
-  `its log does not have the leader's entry ${previous.index}, which comes before them${ownTerm === null ? '' : `: its own entry there is of term ${ownTerm}, not ${previous.term}`}`;
+/** Returns a clause about the follower. */
+export function mismatchText({
+  previous,
+  ownTerm,
+  isCommitted,
+}: DecisionOf<'append-rejected', number>): string {
+  if (isCommitted === true)
+    return `it has committed entry ${previous.index} of term ${ownTerm}, where the leader has term ${previous.term}. No leader can replace a committed entry`;
+  const own = ownTerm === null ? '' : `: its own entry there is of term ${ownTerm}, not ${previous.term}`;
+  return `its log does not have the leader's entry ${previous.index}, which comes before them${own}`;
+}

@@ -69,6 +69,8 @@ export type Decision<Member = RaftId> =
       readonly leader: Member;
       readonly previous: EntryPosition;
       readonly ownTerm: number | null;
+      /** Set if the follower has committed that other entry. This happens only if a rule is broken. */
+      readonly isCommitted?: true;
     }
   /** The follower has rejected what follows the entry `rejected`, so the leader continues with the earlier entry `nextIndex`. */
   | {
