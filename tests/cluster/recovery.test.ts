@@ -101,6 +101,10 @@ const TRIALS: Readonly<Record<string, readonly string[]>> = {
   'step term': [],
   'step event': [],
   'step drop': [],
+  // Without one of its rules, a cluster need not recover.
+  'rule [RULE]': [],
+  'rule RULE off': [],
+  'rule RULE on': [],
   // Only `raftkv try` carries these out.
   'clients hold request at CALLS [until REDISCOMMAND [KEY]] [within DURATION]': [],
   'clients [WHICH] run LINE at CALLS': [],
