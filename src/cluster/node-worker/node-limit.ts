@@ -43,6 +43,8 @@ export interface NodeLimit {
   usedBytes(): number;
   /** Returns undefined if the node has no limit. */
   room(): DataRoom | undefined;
+  /** Frees unused memory of a full node. Call this regularly, between two turns. */
+  makeRoom?(): void;
   /** Stops the measurement. */
   close?(): void;
 }
@@ -60,6 +62,7 @@ export class MeasuredLimit implements NodeLimit {
   readonly #process: { readonly isFull: boolean };
   readonly #progress: NodeProgress;
   #isNodeFull = false;
+  #isSqueezing = false;
   #restoreCount: number;
 
   constructor(
@@ -99,6 +102,15 @@ export class MeasuredLimit implements NodeLimit {
     const isSpent =
       byteSize >= reserveFromBytes + MIN_GROWTH_BYTES && this.#usesAtLeast(maxBytes, memoryBytes);
     return isSpent ? { isReserveSpent: true, ...this.#room } : this.#room;
+  }
+
+  /** The store usually leaves up to a quarter of its chunks unused. A full node would then stay full after its operator has deleted keys. */
+  makeRoom(): void {
+    const wasSqueezing = this.#isSqueezing;
+    if (!this.#isNodeFull && !wasSqueezing) return;
+    if (this.#machine.isWithinEntry) return;
+    this.#isSqueezing = this.#machine.squeeze();
+    if (wasSqueezing && !this.#isSqueezing) this.#memory.measureNow();
   }
 
   #usesAtLeast(bytes: number, memoryBytes: number): boolean {

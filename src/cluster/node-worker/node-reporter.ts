@@ -101,7 +101,8 @@ export class NodeReporter {
 
   /** Sends a report now. */
   report(): void {
-    const { place, clusterLimit, trouble } = this.#parts;
+    const { place, ownLimit, clusterLimit, trouble } = this.#parts;
+    ownLimit.makeRoom?.();
     const news = clusterLimit.news();
     if (news !== null) place.emit({ kind: 'event', detail: { code: 'data-limit', message: news } });
     this.#reportedPhase = this.#driver.phase;

@@ -8,11 +8,13 @@ import * as assert from 'uvu/assert';
 import type { NodeAddress } from '../../../src/cluster/control/node-protocol.ts';
 import { ClusterLimit } from '../../../src/cluster/node-worker/cluster-limit.ts';
 import { MeasuredLimit, nodeLimitOf } from '../../../src/cluster/node-worker/node-limit.ts';
-import { NEWEST_LEVEL } from '../../../src/store/kv/level.ts';
+import { NEWEST_LEVEL, PACKED_LEVEL } from '../../../src/store/kv/level.ts';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.ts';
 import { Replica, takeChunks } from '../../store/kv/replica.ts';
 
 const MIB = 2 ** 20;
+/** The last format level that counts the entries of streams higher than format level 12 does. */
+const UNPACKED_LEVEL = PACKED_LEVEL - 1;
 const SELF: NodeAddress = { node: 0, host: 'here', port: 0, isUp: true };
 const GREEDY = `redis.call('expire', 'data', 9999) redis.call('copy', 'data', ARGV[1])`;
 const WIDE_ENTRY = Array.from({ length: 20 }, (_, at) => [`f${at}`, `10${at}`]).flat();
@@ -195,12 +197,14 @@ test('the reserve ends when the data in it take far more memory than the store c
 test('an upgrade does not fill a fixed limit, but new data count in full', () => {
   const old = new Node(1, 'fixed', 12);
   old.addWideEntries('old', 2200);
-  const upgraded = new Node(1, 'fixed', NEWEST_LEVEL, old);
+  const upgraded = new Node(1, 'fixed', UNPACKED_LEVEL, old);
   const sizeOf = ({ replica }: Node): number => replica.machine.chargedBytes;
   assert.ok(upgraded.replica.machine.byteSize > 1.5 * MIB);
   assert.is(sizeOf(upgraded), sizeOf(old));
+  const packed = new Node(1, 'fixed', NEWEST_LEVEL, old);
+  assert.is(sizeOf(packed), packed.replica.machine.byteSize, 'the lower count gets no credit on top');
   upgraded.run('del', 'missing');
-  const restarted = new Node(1, 'fixed', NEWEST_LEVEL, upgraded);
+  const restarted = new Node(1, 'fixed', UNPACKED_LEVEL, upgraded);
   assert.is(sizeOf(restarted), sizeOf(old));
   assert.ok(restarted.run('eval', "redis.call('incr', 'n')", '0'));
   restarted.run('del', 'old');
@@ -211,7 +215,7 @@ test('an upgrade does not fill a fixed limit, but new data count in full', () =>
 test('with auto, an upgrade fills the store only if the measured memory is full', () => {
   const old = new Node(1, 'fixed', 12);
   old.addWideEntries('old', 2200);
-  for (const level of [12, NEWEST_LEVEL]) {
+  for (const level of [12, UNPACKED_LEVEL, NEWEST_LEVEL]) {
     const upgraded = new Node(1, 'auto', level, old);
     upgraded.run('del', 'missing');
     assert.not(upgraded.isFull || new Node(1, 'auto', level, upgraded).isFull, `level ${level}`);
@@ -223,7 +227,7 @@ test('with auto, an upgrade fills the store only if the measured memory is full'
 test('with auto, a smaller host that is down grants no credit, so that it can return', () => {
   const old = new Node(1, 'fixed', 12);
   old.addWideEntries('old', 2200);
-  const upgraded = new Node(100, 'auto', NEWEST_LEVEL, old);
+  const upgraded = new Node(100, 'auto', UNPACKED_LEVEL, old);
   for (const isUp of [true, false]) {
     upgraded.hear({ isUp, room: { limitBytes: MIB, kind: 'auto' } });
     assert.is(upgraded.isFull, !isUp);
@@ -253,6 +257,22 @@ test('the log tells once of a full store, also if it had room again before the n
   node.grow(1);
   assert.match(node.limit.news() ?? '', 'reached');
   assert.is(node.limit.news(), null);
+});
+
+test('a full node has room again after a tenth of its small hashes was deleted', () => {
+  const replica = new Replica();
+  const keys = Array.from({ length: 4000 }, (_, at) => `key${at}`);
+  replica.runAll(keys.map(key => ['hset', key, 'field', 'v'.repeat(5000)]));
+  const { table } = replica.databases.at(0);
+  const usedBytes = (): number => 10 * MIB + table.memoryBytes;
+  const memory = { isAtLeast: (bytes: number) => usedBytes() >= bytes, usedBytes, measureNow() {}, close() {} };
+  const limit = new MeasuredLimit(usedBytes(), replica.machine, memory, { isFull: false }, { isCatchingUp: false });
+  replica.run('del', ...keys.filter((_, at) => at % 10 === 0));
+  const hash = replica.machine.hash();
+  assert.ok(limit.isReached());
+  limit.makeRoom();
+  assert.equal([limit.isReached(), replica.machine.hash()], [false, hash]);
+  replica.machine.verify();
 });
 
 test.run();

@@ -60,6 +60,8 @@ const CHUNKS_MAX = 1 << (32 - UNIT_BITS);
 const SPARE_CHUNKS = 4;
 /** Share of live bytes below which emptying a chunk is worth the work. */
 const LIVE_SHARE_MIN = 0.75;
+/** The same for a node that lacks memory. */
+export const TIGHT_LIVE_SHARE = 0.98;
 
 shrinkable(size => {
   CHUNK_BYTES = size(CHUNK_BYTES, 512);
@@ -361,9 +363,9 @@ export class EntryLog {
   }
 
   /** Returns the next entry to move so that its chunk becomes free, or `NO_REF` if emptying a chunk would free too little. */
-  nextToMove(): number {
+  nextToMove(liveShare = LIVE_SHARE_MIN): number {
     for (;;) {
-      if (this.#sparse < 0) this.#sparse = this.#sparsest();
+      if (this.#sparse < 0) this.#sparse = this.#sparsest(liveShare);
       if (this.#sparse < 0) return NO_REF;
       const { used } = this.#chunks[this.#sparse] ?? NO_CHUNK;
       while (this.#sparseAt < used) {
@@ -376,11 +378,15 @@ export class EntryLog {
     }
   }
 
+  dropSpares(): void {
+    this.#spares = [];
+  }
+
   /** Number of the chunk with the smallest share of live bytes, or -1 if emptying one would free too little. */
-  #sparsest(): number {
-    if (this.#used - this.#live < CHUNK_BYTES / 2 || this.#live > LIVE_SHARE_MIN * this.#used) return -1;
+  #sparsest(liveShare: number): number {
+    if (this.#used - this.#live < CHUNK_BYTES / 2 || this.#live > liveShare * this.#used) return -1;
     let sparsest = -1;
-    let minShare = LIVE_SHARE_MIN;
+    let minShare = liveShare;
     for (const [number, chunk] of this.#chunks.entries()) {
       if (number === this.#open || chunk.used === 0) continue;
       const share = chunk.live / chunk.used;

@@ -11,7 +11,7 @@ import { textOf } from '../bytes/latin1.ts';
 import { hashBytes } from '../values/content-hash.ts';
 import type { PagedText } from '../values/paged-text.ts';
 import type { CollectionValue, Value } from '../values/value-types.ts';
-import { EntryLog, HASHED, NO_REF, NOT_INLINE, OBJECT, PACKED } from './entry-log.ts';
+import { EntryLog, HASHED, NO_REF, NOT_INLINE, OBJECT, PACKED, TIGHT_LIVE_SHARE } from './entry-log.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 import { IntList } from './int-list.ts';
 import { KeyIndex } from './key-index.ts';
@@ -335,12 +335,20 @@ export class KeyTable {
     this.#compact(max);
   }
 
-  #compact(max: number): void {
-    for (let left = max; left > 0; left--) {
-      const ref = this.log.nextToMove();
-      if (ref === NO_REF) return;
+  /** Like `tidy`, but also empties chunks that have little free space, and keeps no spare ones. Returns the number of moved entries. */
+  squeeze(max: number): number {
+    const moved = this.#compact(max, TIGHT_LIVE_SHARE);
+    this.log.dropSpares();
+    return moved;
+  }
+
+  #compact(max: number, liveShare?: number): number {
+    for (let moved = 0; moved < max; moved++) {
+      const ref = this.log.nextToMove(liveShare);
+      if (ref === NO_REF) return moved;
       this.#rescue(ref);
     }
+    return max;
   }
 
   /** Moves an entry unchanged. */
