@@ -185,6 +185,18 @@ test('behind a proxy that hangs up, the test skips what the proxy lacks, and nam
     assert.match(output, /^PASS$/m, output);
   }));
 
+test('the test deletes its keys in a store that limits the keys of a command, as etcd does', () =>
+  withRedis([], async call => {
+    const output = await outputOf('--seconds 1 --force --workload register', wire => ({
+      request: words => {
+        if (words[0] === 'DEL' && words.length > 3) wire.toClient('-ERR too many operations\r\n');
+        else wire.toStore(words);
+      },
+    }));
+    assert.not.match(output, 'Keys left', output);
+    assert.is(await call('DBSIZE'), 0);
+  }));
+
 test('the job queue creates a group before it reads from it, because not every store reports a missing group', () =>
   withRedis([], async call => {
     const connection = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: PATIENCE_MS });

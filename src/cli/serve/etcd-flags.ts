@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { statSync } from 'node:fs';
 import type { Command } from 'commander';
 import { systemAuthorities } from '../../base/config/system-authorities.ts';
 import { readPassword } from '../../base/config/users.ts';
@@ -10,7 +11,12 @@ import { InvalidOperation } from '../../base/console/cli-error.ts';
 import type { StoreCredentials } from '../../base/console/store-credentials.ts';
 import { readText } from '../../base/text/read-text.ts';
 import { wholeNumber } from '../../flags/arguments.ts';
-import { DEFAULT_PREFIX, type EtcdOptions, type EtcdTls } from '../../store/engine/etcd/options.ts';
+import {
+  DEFAULT_PREFIX,
+  type EtcdCredentials,
+  type EtcdOptions,
+  type EtcdTls,
+} from '../../store/engine/etcd/options.ts';
 
 export interface EtcdAccessFlags {
   readonly etcdPrefix?: string;
@@ -52,18 +58,37 @@ export const etcdAccessOf = (
   environment: NodeJS.ProcessEnv,
   own: StoreCredentials = {},
 ): EtcdOptions => {
-  const tls = tlsOf(endpoints, flags, environment);
   const username = own.username ?? flags.etcdUser;
   if (username === undefined && own.password !== undefined) {
     throw new InvalidOperation(
       'a password at etcd needs a user: --etcd-user, RAFTKV_FROM_USER or RAFTKV_TO_USER',
     );
   }
+  const read = (): EtcdCredentials => {
+    const tls = tlsOf(endpoints, flags, environment);
+    return {
+      ...(username === undefined ? {} : { username, password: own.password ?? passwordOf(environment) }),
+      ...(tls === null ? {} : { tls }),
+    };
+  };
+  const credentials = read();
+  const files = [
+    flags.etcdCa,
+    flags.etcdCert,
+    flags.etcdKey,
+    environment.RAFTKV_ETCD_PASSWORD_FILE,
+    environment.SSL_CERT_FILE,
+    environment.NODE_EXTRA_CA_CERTS,
+  ];
+  // A pipe can be read only once.
+  const hasPipe = files.some(
+    file => file !== undefined && statSync(file, { throwIfNoEntry: false })?.isFile() === false,
+  );
   return {
     endpoints: endpointsOf(endpoints),
     ...(flags.etcdPrefix === undefined ? {} : { prefix: Buffer.from(flags.etcdPrefix).toString('latin1') }),
-    ...(username === undefined ? {} : { username, password: own.password ?? passwordOf(environment) }),
-    ...(tls === null ? {} : { tls }),
+    ...credentials,
+    ...(hasPipe || Object.keys(credentials).length === 0 ? {} : { reread: read }),
     ...(flags.etcdMaxOperations === undefined ? {} : { maxOperations: flags.etcdMaxOperations }),
   };
 };

@@ -60,7 +60,7 @@ const REQUEST_MARGIN_BYTES = 4 * 1024;
 export async function openEtcdGateway(options: EtcdGatewayOptions): Promise<EtcdGateway> {
   const { config, host, report = () => {} } = options;
   const certificates = config.tlsCertFile === '' ? null : new CertificateHolder(gatewayUse(config, host));
-  const engine = new EtcdEngine({ ...options.etcd, readLimits: clientLimits(options.config).script });
+  const engine = new EtcdEngine({ ...options.etcd, report, readLimits: clientLimits(options.config).script });
   const gateway = new Gateway(
     { ...gatewayOptions(options), ...(certificates !== null && { tls: certificates.shared }) },
     engine,

@@ -16,8 +16,8 @@ export interface LeftKeys {
   readonly error: string;
 }
 
-/** Number of keys that are deleted with one command. */
-const BATCH = 500;
+/** Most keys of one command. The batch halves if the store rejects its size, as etcd does above 128 keys. */
+const MAX_BATCH = 500;
 /** The timeout of the load is too short for a batch on a busy machine. */
 const TIMEOUT_MS = 10_000;
 const ROUNDS = 2;
@@ -31,6 +31,7 @@ export async function deleteKeys(
   deadline: Deadline,
 ): Promise<LeftKeys | null> {
   let deleted = 0;
+  let batch = MAX_BATCH;
   let error: string | undefined;
   let isRefused = false;
   // After Ctrl-C, the test has not waited for the cluster to recover from its last fault.
@@ -45,12 +46,16 @@ export async function deleteKeys(
     });
     if (connection === null && !deadline.working.aborted) isRefused = true;
     while (connection !== null && deleted < keys.length) {
-      const outcome = await connection.execute(['DEL', ...keys.slice(deleted, deleted + BATCH)]);
+      const outcome = await connection.execute(['DEL', ...keys.slice(deleted, deleted + batch)]);
+      if (outcome.kind !== 'ok' && batch > 1 && outcome.error.message.startsWith('ERR')) {
+        batch = Math.ceil(batch / 2);
+        continue;
+      }
       if (outcome.kind !== 'ok') {
         error = deadline.working.aborted ? 'no reply in time' : outcome.error.message;
         break;
       }
-      deleted += BATCH;
+      deleted += batch;
       deadline.extend();
     }
     connection?.close();

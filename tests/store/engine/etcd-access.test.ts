@@ -201,6 +201,33 @@ withPlainEtcd('a user works while authentication is off, and after it is switche
   }
 });
 
+withPlainEtcd('the keys of one deadline spread over leases, which no other prefix shares', async () => {
+  await using members = await EtcdMembers.start(1);
+  const { endpoints } = members;
+  await enableUsers(endpoints[0] ?? '');
+  const login = { username: 'root', password: 'root password' };
+  const root = new Etcd3({ hosts: [...endpoints], auth: login });
+  const engines = [
+    new EtcdEngine({ endpoints, ...APP, ...login, prefix: 'other/' }),
+    new EtcdEngine({ endpoints, ...APP }),
+  ];
+  const deadline = Math.floor(Date.now() / 1000) + 1000;
+  try {
+    for (const store of engines.map(engine => new EngineClient(engine))) {
+      await Promise.all(
+        Array.from({ length: 40 }, (_, at) => store.write(`SET quota${at} 0 EXAT ${deadline}`)),
+      );
+      assert.equal(repliesOf(await store.write('INCR quota7', 'EXPIRETIME quota7')), [1, deadline]);
+    }
+    const { kvs } = await root.kv.range({ key: Buffer.from('a'), range_end: Buffer.from('z') });
+    const leases = [...Map.groupBy(kvs, ({ lease }) => lease).values()];
+    assert.is(kvs.length, 80);
+    assert.ok(leases.every(keys => keys.length < 10 && new Set(keys.map(({ key }) => key[0])).size === 1));
+  } finally {
+    for (const each of [root, ...engines]) each.close();
+  }
+});
+
 withPlainEtcd('a user who may only read sees an expired key as missing', async () => {
   const members = await EtcdMembers.start(1);
   const { endpoints } = members;

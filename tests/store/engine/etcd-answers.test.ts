@@ -106,6 +106,22 @@ withEtcd(
   },
 );
 
+withEtcd('SCAN reads only the keys that begin as its pattern', async () => {
+  await using members = await EtcdMembers.start(1);
+  const engine = new EtcdEngine({ endpoints: members.endpoints });
+  try {
+    const store = await opened(engine);
+    repliesOf(
+      await store.write(...Array.from({ length: 100 }, (_, at) => `SET a${at} 1`), 'MSET job1 1 job2 1 z 1'),
+    );
+    assert.equal(repliesOf(await store.read(['SCAN 0 MATCH job* COUNT 2'])), [['0', ['job1', 'job2']]]);
+    const [first] = repliesOf(await store.read(['SCAN 0 MATCH job* COUNT 1'])) as [[string, string[]]];
+    assert.equal(repliesOf(await store.read([`SCAN ${first[0]} MATCH job*`])), [['0', ['job2']]]);
+  } finally {
+    engine.close();
+  }
+});
+
 withEtcd('TIME rises within a gateway, and neither TIME nor an empty poll writes to etcd', async () => {
   const members = await EtcdMembers.start(1);
   const engine = new EtcdEngine({ endpoints: members.endpoints, timeoutMs: HANG_MS });

@@ -11,6 +11,7 @@ import {
   deadlineOfLease,
   leaseOfDeadline,
   MAX_DEADLINE_MS,
+  randomShard,
   secondsToLive,
 } from '../../../src/store/engine/etcd/deadline-lease.ts';
 import { ETCD_ERRORS, type FailureKind } from '../../../src/store/engine/etcd/etcd-errors.ts';
@@ -115,27 +116,47 @@ test('a lease carries its deadline to the millisecond, and no other lease looks 
   }
 });
 
-test('where etcd has users, each prefix has leases of its own, and reads the older ones', async () => {
-  const [one, other, plain] = [
-    new DeadlineLeases('one/'),
-    new DeadlineLeases('other/'),
-    new DeadlineLeases(null),
-  ];
+test('each prefix has leases of its own, in all shards', async () => {
+  const [one, other] = [new DeadlineLeases('one/'), new DeadlineLeases('other/')];
   const deadline = fc.oneof(
     fc.integer({ min: 1, max: 2 ** 43 }),
     fc.integer({ min: 1, max: MAX_DEADLINE_MS }),
   );
   await fc.assert(
     fc.property(deadline, deadlineMs => {
-      const lease = one.of(deadlineMs);
+      const shard = randomShard();
+      const lease = one.of(deadlineMs, shard);
       assert.is(one.deadlineOf(lease), deadlineMs);
       assert.ok(BigInt(lease) > 0n && BigInt(lease) < 2n ** 63n);
-      assert.is(one.deadlineOf(plain.of(deadlineMs)), deadlineMs);
       if (deadlineMs >= 2 ** 42) return;
-      assert.is.not(other.of(deadlineMs), lease);
+      assert.is.not(other.of(deadlineMs, shard), lease);
       assert.is(other.deadlineOf(lease), null);
     }),
   );
+});
+
+test('the leases that 0.17.0 has stored, with and without a user, keep their deadlines', () => {
+  const stored = {
+    'one/': '3508816083116904571',
+    'raftkv/': '3999369792918933627',
+    '': '8203414074371625083',
+  };
+  for (const [prefix, lease] of Object.entries(stored)) {
+    const leases = new DeadlineLeases(prefix);
+    assert.equal(
+      [lease, '6502196907318464635'].map(id => leases.deadlineOf(id)),
+      [1_800_000_000_123, 1_800_000_000_123],
+    );
+  }
+});
+
+test('hardly any id that etcd chooses looks like a deadline, whichever member has chosen it', () => {
+  const leases = new DeadlineLeases('raftkv/');
+  for (const year of [2023, 2027, 2033, 2038]) {
+    const started = BigInt.asUintN(40, BigInt(Date.UTC(year, 0))) << 8n;
+    const ids = Array.from({ length: 2 ** 15 }, (_, member) => String((BigInt(member) << 48n) | started));
+    assert.ok(ids.filter(id => leases.deadlineOf(id) !== null).length <= 1, String(year));
+  }
 });
 
 test('etcd removes a key after its deadline, not before', () => {

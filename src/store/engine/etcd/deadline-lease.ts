@@ -3,20 +3,19 @@
  *
  * etcd counts leases in whole seconds and restarts them when its leader changes. The lease id therefore contains the deadline in
  * milliseconds, and etcd returns this id with each key. etcd removes the key a little after the deadline; until then the gateway
- * treats the key as missing. Keys with the same deadline share a lease. A lease is never revoked, because another gateway may be about
- * to use it.
+ * treats the key as missing. A lease is never revoked, because another gateway may be about to use it.
  *
  * ```
- * 63 bits = 19 bits MARK, 44 bits deadline in ms since 1970 (until the year 2527)
- *         = 21 bits of the prefix, 42 bits deadline (until the year 2109), where etcd has users
+ * 63 bits = 13 bits of the prefix, 8 bits shard, 42 bits deadline in ms since 1970 (until the year 2109)
+ *         = 19 bits MARK, 44 bits deadline (until the year 2527): later deadlines, and keys that releases up to 0.17.0 stored without a user
  * ```
  *
- * To attach a key to a lease, a user needs write permission for every key of that lease (`checkLeasePuts` in etcd 3.6's
- * server/etcdserver/apply/auth.go, in transactions too). Users with different prefixes therefore do not share leases.
+ * For each put, etcd checks that the user may write every key of the lease (`checkLeasePuts` in etcd 3.6's server/etcdserver/apply/auth.go).
+ * So prefixes do not share leases, and the keys of one deadline spread over shards.
  *
  * @module
  */
-import { createHash } from 'node:crypto';
+import { createHash, randomInt } from 'node:crypto';
 
 const DEADLINE_BITS = 44n;
 const MARK = 0x5a3c7n;
@@ -42,38 +41,50 @@ export function deadlineOfLease(lease: string): number | null {
 }
 
 const SHORT_DEADLINE_BITS = 42n;
-const PREFIX_BITS = 21;
+const MARK_BITS = 21;
+const SHARD_BITS = 8n;
+/**
+ * No shard has this bit. The ids that etcd chooses have it from 2022 to 2039, because they contain the time at which their member started
+ * (pkg/idutil/id.go). So the lease of another program does not look like a deadline.
+ */
+const ETCD_BIT = 1n << 5n;
+
+export const randomShard = (): bigint => BigInt(randomInt(2 ** Number(SHARD_BITS))) & ~ETCD_BIT;
 
 /** Lease ids of the keys with one prefix. */
 export class DeadlineLeases {
-  readonly #mark: bigint | null;
+  /** The bits of the prefix, with the one shard that releases up to 0.17.0 stored for a user. */
+  readonly #mark: bigint;
 
-  /** @param prefix null if the leases are shared with all other stores that have no prefix of their own */
-  constructor(prefix: string | null) {
-    this.#mark = prefix === null ? null : markOf(prefix);
+  constructor(prefix: string) {
+    this.#mark = markOf(prefix);
   }
 
-  of(deadlineMs: number): string {
+  of(deadlineMs: number, shard: bigint): string {
     const deadline = BigInt(deadlineMs);
-    if (this.#mark === null || deadline >> SHORT_DEADLINE_BITS > 0n) return leaseOfDeadline(deadlineMs);
-    return ((this.#mark << SHORT_DEADLINE_BITS) | deadline).toString();
+    if (deadline >> SHORT_DEADLINE_BITS > 0n) return leaseOfDeadline(deadlineMs);
+    const sharded = ((this.#mark >> SHARD_BITS) << SHARD_BITS) | shard;
+    return (((isFree(sharded) ? sharded : this.#mark) << SHORT_DEADLINE_BITS) | deadline).toString();
   }
 
   /** Returns null if the lease belongs to another program or prefix. */
   deadlineOf(lease: string): number | null {
     const id = BigInt(lease);
-    if (id >> SHORT_DEADLINE_BITS !== this.#mark) return deadlineOfLease(lease);
-    return Number(id & ((1n << SHORT_DEADLINE_BITS) - 1n));
+    const mark = id >> SHORT_DEADLINE_BITS;
+    const isShard = mark >> SHARD_BITS === this.#mark >> SHARD_BITS && (mark & ETCD_BIT) === 0n;
+    const isOwn = mark === this.#mark || (isShard && isFree(mark));
+    return isOwn ? Number(id & ((1n << SHORT_DEADLINE_BITS) - 1n)) : deadlineOfLease(lease);
   }
 }
 
-/** Returns the bits that identify a prefix. They never begin like `MARK`, because such ids have the other format. */
+/** Ids that begin like `MARK` have the other format, and the id 0 means no lease. */
+const isFree = (mark: bigint): boolean =>
+  mark !== 0n && mark >> (DEADLINE_BITS - SHORT_DEADLINE_BITS) !== MARK;
+
 function markOf(prefix: string): bigint {
   const digest = createHash('sha256').update(prefix, 'latin1').digest();
-  const mark = BigInt(digest.readUInt32BE(0) >>> (32 - PREFIX_BITS));
-  const isTaken = mark >> (DEADLINE_BITS - SHORT_DEADLINE_BITS) === MARK;
-  // 0 is also excluded, because lease id 0 means no lease.
-  return isTaken || mark === 0n ? 1n : mark;
+  const mark = BigInt(digest.readUInt32BE(0) >>> (32 - MARK_BITS));
+  return isFree(mark) ? mark : 1n;
 }
 
 /** Duration for which the lease of a deadline is granted, in seconds. */

@@ -9,11 +9,13 @@
 
 import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate, rootCertificates } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
 import { Etcd3, type IOptions } from 'etcd3';
 import { isLoopback } from '../../../base/addresses/listen-addresses.ts';
+import { messageOf } from '../../../base/text/errors.ts';
 import { EtcdFailure, failureOf } from './etcd-failure.ts';
 import { logIn } from './login.ts';
-import type { EtcdOptions, EtcdTls } from './options.ts';
+import type { EtcdCredentials, EtcdOptions, EtcdTls } from './options.ts';
 
 /** Replaces an IP address in the TLS handshake. RFC 6066 allows only host names there, and Node rejects an address since version 25 (DEP0123). */
 const SERVER_NAME = 'etcd';
@@ -47,10 +49,21 @@ export interface CallLimit {
   readonly deadline: Date;
 }
 
+type WatchStream = Awaited<ReturnType<Etcd3['watchClient']['watch']>>;
+
 export type EtcdCall<T> = (etcd: Etcd3, limit: CallLimit) => Promise<T>;
 
-/** Timeout of one member, after which the next member is tried. */
-const ATTEMPT_MS = 1_500;
+interface Attempts<T> {
+  /** Whether a member may get the call again while its first attempt runs. */
+  readonly mayAskAgain?: boolean;
+  /** Receives each reply after the first. */
+  readonly discard?: (reply: T) => void;
+}
+
+/** Time without a reply after which the next member is asked too. */
+const HEDGE_MS = 1_500;
+/** Interval at which the files of the credentials are read. */
+const REREAD_MS = 4_000;
 /** Number of retries with a new token. Users may be changed again while a token is fetched. */
 const TOKEN_TRIES = 2;
 /** Time after which a replaced client is closed. No call takes longer. */
@@ -82,40 +95,113 @@ const ONCE = {
 export class EtcdClient {
   readonly #options: EtcdOptions;
   readonly #members: Etcd3[];
+  /** The credentials with which each member was opened. */
+  readonly #credentials: EtcdCredentials[];
+  #isAdmitted: readonly boolean[];
   #current = 0;
   #closed = false;
+  #rereadTimer: NodeJS.Timeout | undefined;
+  #isProblemReported = false;
 
   constructor(options: EtcdOptions) {
     this.#options = options;
     this.#members = options.endpoints.map(endpoint => openMember(endpoint, options));
+    this.#credentials = options.endpoints.map(() => options);
+    this.#isAdmitted = options.endpoints.map(() => true);
+    const { reread } = options;
+    if (reread !== undefined)
+      this.#rereadTimer = setTimeout(() => void this.#reread(reread), REREAD_MS).unref();
   }
 
   get members(): readonly Etcd3[] {
     return this.#members;
   }
 
+  /** Says for each member whether it may get calls. `atMember` reaches the others too. */
+  admit(isAdmitted: readonly boolean[]): void {
+    this.#isAdmitted = isAdmitted;
+  }
+
   close(): void {
     this.#closed = true;
+    clearTimeout(this.#rereadTimer);
     for (const member of this.#members) member.close();
   }
 
   /**
-   * Sends a call that may be executed more than once. Tries one member after the other until one replies.
+   * Sends a small write that may be executed more than once. A slow member may be asked again, because an election drops proposals.
    *
    * @param untilMs deadline on the clock of `performance.now()`
    * @throws EtcdFailure; `unknown` if no member replied in time
    */
-  async repeatably<T>(untilMs: number, call: EtcdCall<T>): Promise<T> {
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await this.#call(Math.min(untilMs, performance.now() + ATTEMPT_MS), call);
-      } catch (error) {
-        const failure = failureOf(error);
-        const isFinal = failure.code === 'refused' || failure.code === 'lease-gone' || this.#closed;
-        if (isFinal || performance.now() + PAUSE_MS >= untilMs) throw failure;
-        if (attempt % this.members.length === 0) await new Promise(resolve => setTimeout(resolve, PAUSE_MS));
-      }
-    }
+  repeatably<T>(untilMs: number, call: EtcdCall<T>): Promise<T> {
+    return this.#firstReply(untilMs, call, { mayAskAgain: true });
+  }
+
+  /** As `repeatably`, but a slow member is not asked again, because its reply may just be large. */
+  read<T>(untilMs: number, call: EtcdCall<T>): Promise<T> {
+    return this.#firstReply(untilMs, call, {});
+  }
+
+  /** Opens a stream for watches. Returns null if no member does so in time. */
+  watch(untilMs: number): Promise<{ readonly stream: WatchStream; readonly member: number } | null> {
+    return this.#firstReply(
+      untilMs,
+      async etcd => ({ member: this.#members.indexOf(etcd), stream: await etcd.watchClient.watch() }),
+      { discard: ({ stream }) => stream.on('error', () => {}).cancel() },
+    ).catch(() => null);
+  }
+
+  /** Asks the next member whenever one fails or is slow. A slow attempt runs on. */
+  #firstReply<T>(
+    untilMs: number,
+    call: EtcdCall<T>,
+    { mayAskAgain = false, discard }: Attempts<T>,
+  ): Promise<T> {
+    const { promise, resolve, reject } = Promise.withResolvers<T>();
+    /** The members of the running attempts. */
+    const asked: number[] = [];
+    let failures = 0;
+    let isSettled = false;
+    let timer: NodeJS.Timeout | undefined;
+    const settle = (): void => {
+      isSettled = true;
+      clearTimeout(timer);
+    };
+    const askNextIn = (ms: number): void => {
+      clearTimeout(timer);
+      timer = setTimeout(askNext, ms);
+    };
+    const onReply = (index: number, reply: T): void => {
+      if (isSettled) discard?.(reply);
+      else if (asked.length > 1) this.#current = index;
+      settle();
+      resolve(reply);
+    };
+    const onError = (index: number, error: unknown): void => {
+      asked.splice(asked.indexOf(index), 1);
+      if (isSettled) return;
+      const failure = failureOf(error);
+      const isFinal = failure.code === 'refused' || failure.code === 'lease-gone' || this.#closed;
+      const isLate = performance.now() + PAUSE_MS >= untilMs;
+      if (isFinal || (isLate && asked.length === 0)) {
+        settle();
+        reject(failure);
+      } else if (!isLate) askNextIn(++failures % this.#members.length === 0 ? PAUSE_MS : 0);
+    };
+    const askNext = (): void => {
+      const index = this.#choose(asked);
+      if (index === undefined && asked.length > 0 && !mayAskAgain) return;
+      const chosen = index ?? this.#choose() ?? this.#current;
+      asked.push(chosen);
+      if (performance.now() + HEDGE_MS < untilMs) askNextIn(HEDGE_MS);
+      this.#call(chosen, untilMs, call).then(
+        reply => onReply(chosen, reply),
+        (error: unknown) => onError(chosen, error),
+      );
+    };
+    askNext();
+    return promise;
   }
 
   /**
@@ -127,7 +213,7 @@ export class EtcdClient {
   async once<T>(untilMs: number, call: EtcdCall<T>): Promise<T> {
     for (let left = this.members.length + TOKEN_TRIES; ; left--) {
       try {
-        return await this.#call(untilMs, call);
+        return await this.#call(this.#choose() ?? this.#current, untilMs, call);
       } catch (error) {
         const failure = failureOf(error);
         if (!failure.isHarmless || left <= 1 || this.#closed || performance.now() >= untilMs) throw failure;
@@ -152,15 +238,23 @@ export class EtcdClient {
     }
   }
 
-  /** Sends a call to the current member. If that member does not reply, the next call starts with another member. */
-  async #call<T>(untilMs: number, call: EtcdCall<T>): Promise<T> {
-    const index = this.#current;
+  /** Returns the current member, or the next one that may get a call. */
+  #choose(asked: readonly number[] = []): number | undefined {
+    return this.#members
+      .map((_, step) => (this.#current + step) % this.#members.length)
+      .find(index => this.#isAdmitted[index] === true && !asked.includes(index));
+  }
+
+  /** If the member does not reply, the next call starts with another member. */
+  async #call<T>(index: number, untilMs: number, call: EtcdCall<T>): Promise<T> {
+    if (this.#isAdmitted[index] !== true)
+      throw new EtcdFailure('never-sent', 'no endpoint belongs to the etcd cluster of this gateway');
     try {
       return await this.atMember(index, untilMs, call);
     } catch (error) {
       const { code } = failureOf(error);
       const isNoHelp = code === 'never-sent' || code === 'elsewhere' || code === 'unknown';
-      if (isNoHelp && this.#current === index) this.#current = (index + 1) % this.members.length;
+      if (isNoHelp && this.#choose() === index) this.#current = (index + 1) % this.members.length;
       throw error;
     }
   }
@@ -169,8 +263,50 @@ export class EtcdClient {
   #renew(index: number, old: Etcd3): void {
     const endpoint = this.#options.endpoints[index];
     if (this.#members[index] !== old || endpoint === undefined || this.#closed) return;
-    this.#members[index] = openMember(endpoint, this.#options);
-    setTimeout(() => old.close(), RETIRE_MS).unref();
+    this.#replace(index, openMember(endpoint, { ...this.#options, ...this.#credentials[index] }));
+  }
+
+  #replace(index: number, member: Etcd3): void {
+    const old = this.#members[index];
+    this.#members[index] = member;
+    setTimeout(() => old?.close(), RETIRE_MS).unref();
+  }
+
+  /** Files may be half written, or newer than what etcd accepts. So a member keeps its old credentials until the new ones have worked. */
+  async #reread(reread: () => EtcdCredentials): Promise<void> {
+    const attempts = this.#options.endpoints.map(async (endpoint, index) =>
+      this.#tryCredentials(endpoint, index, reread()),
+    );
+    const problems = (await Promise.allSettled(attempts)).flatMap(result =>
+      result.status === 'rejected' ? [messageOf(result.reason)] : [],
+    );
+    if (this.#closed) return;
+    const [problem] = problems;
+    if (problem === undefined) this.#isProblemReported = false;
+    else if (!this.#isProblemReported) {
+      this.#isProblemReported = true;
+      this.#options.report?.(
+        `the gateway keeps its old credentials for etcd, and retries the new files: ${problem}`,
+      );
+    }
+    this.#rereadTimer?.refresh();
+  }
+
+  async #tryCredentials(endpoint: string, index: number, credentials: EtcdCredentials): Promise<void> {
+    const used = this.#credentials[index];
+    if (used?.password === credentials.password && isDeepStrictEqual(used?.tls, credentials.tls)) return;
+    const member = openMember(endpoint, { ...this.#options, ...credentials });
+    const failure = await member.maintenance
+      .status(limitOf(performance.now() + REREAD_MS))
+      .then(() => null, failureOf);
+    // Some versions of etcd show their status only to root.
+    const hasWorked = failure === null || failure.message.includes('permission denied');
+    if (!hasWorked || this.#closed) {
+      member.close();
+      throw new Error(`${endpoint}: ${failure?.message}`);
+    }
+    this.#credentials[index] = credentials;
+    this.#replace(index, member);
   }
 }
 
@@ -194,9 +330,7 @@ function openMember(endpoint: string, { tls, username, password }: EtcdOptions):
   });
   if (hidesAddress) checkCertificateFor(host, member);
   if (username !== undefined)
-    logIn(member, { name: username, password: password ?? '' }, () =>
-      limitOf(performance.now() + ATTEMPT_MS),
-    );
+    logIn(member, { name: username, password: password ?? '' }, () => limitOf(performance.now() + HEDGE_MS));
   return member;
 }
 

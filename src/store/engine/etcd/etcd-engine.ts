@@ -47,8 +47,8 @@ export class EtcdEngine implements Engine {
     const limits = { ...ETCD_DEFAULTS, ...options };
     const { timeoutMs, maxOperations, readLimits, removesExpired } = limits;
     const client = new EtcdClient(options);
-    const range = new KeyRange(options.prefix ?? DEFAULT_PREFIX, options.username !== undefined);
-    const members = new MemberWatch(client, options.endpoints, range.beginningWith(''));
+    const range = new KeyRange(options.prefix ?? DEFAULT_PREFIX);
+    const members = new MemberWatch(client, options.endpoints, range.oneKey, options.report);
     const fetcher = new KeyFetcher(client, range, maxOperations);
     const keyspace = new Keyspace(client, range, () => members.omitsLeases);
     // Scripts are not stored in etcd. Another gateway, or this one after a restart, replies NOSCRIPT, and the client sends the script again.
@@ -89,9 +89,12 @@ export class EtcdEngine implements Engine {
     return this.#members.hasLeader;
   }
 
-  /** Waits until a member knows a leader. Call `start` first. @throws EtcdFailure `never-sent` if this takes longer than `waitMs` */
+  /** Waits until a member knows a leader. Call `start` first. @throws EtcdFailure `never-sent` after `waitMs`, or for members of two clusters */
   async untilLed(waitMs: number): Promise<void> {
-    for (const endMs = performance.now() + waitMs; !this.isLed;) {
+    for (const endMs = performance.now() + waitMs; ;) {
+      const [stranger] = this.#members.strangers;
+      if (stranger !== undefined) throw new EtcdFailure('never-sent', stranger, 'no-leader');
+      if (this.isLed) return;
       if (performance.now() >= endMs) {
         const message = `no etcd with a leader answers (${this.#members.trouble})`;
         throw new EtcdFailure('never-sent', message, 'no-leader');

@@ -146,7 +146,7 @@ export class EtcdMessages implements MessageBus {
   }> {
     // A full etcd 3.4 refuses even a transaction that only reads.
     const range = (request: IRangeRequest) =>
-      this.#client.repeatably(this.#untilMs, (etcd, limit) => etcd.kv.range(request, limit));
+      this.#client.read(this.#untilMs, (etcd, limit) => etcd.kv.range(request, limit));
     const [{ header, kvs: messages }, { kvs: presences }] = await Promise.all([
       range({ key: this.#key, keys_only: true }),
       range(this.#range.presenceKeys),
@@ -165,14 +165,9 @@ export class EtcdMessages implements MessageBus {
 
   /** Resolves when the stream has ended. The next one goes on at the same revision. */
   async #watch(listener: MessageListener): Promise<void> {
-    let member = 0;
-    const stream = await this.#client
-      .repeatably(this.#untilMs, etcd => {
-        member = this.#client.members.indexOf(etcd);
-        return etcd.watchClient.watch();
-      })
-      .catch(() => null);
-    if (stream === null) return;
+    const opened = await this.#client.watch(this.#untilMs);
+    if (opened === null) return;
+    const { stream, member } = opened;
     this.#cancel = () => stream.cancel();
     // A member without a majority keeps a watch open, and sends nothing.
     const probe = setInterval(() => {

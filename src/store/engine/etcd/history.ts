@@ -39,7 +39,7 @@ export class History {
     onWrite: (key: string, revision: number) => void,
   ): Promise<void> {
     this.#revision = revision;
-    const stream = await this.#client.repeatably(untilMs, etcd => etcd.watchClient.watch()).catch(() => null);
+    const stream = (await this.#client.watch(untilMs))?.stream ?? null;
     if (stream === null) return this.#end();
     const ranges = [ALL_KEYS, this.#range.beginningWith('')];
     const watchNextRange = (): void => {

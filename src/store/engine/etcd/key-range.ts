@@ -18,13 +18,15 @@ export class KeyRange {
   readonly prefix: string;
   readonly leases: DeadlineLeases;
 
-  /**
-   * @param prefix one character per byte
-   * @param hasUsers whether other users with other prefixes must not change these keys
-   */
-  constructor(prefix: string, hasUsers = false) {
+  /** @param prefix one character per byte */
+  constructor(prefix: string) {
     this.prefix = prefix;
-    this.leases = new DeadlineLeases(hasUsers ? prefix : null);
+    this.leases = new DeadlineLeases(prefix);
+  }
+
+  /** A range that costs etcd nothing to read. etcd counts all keys of a range, whatever the limit of the request. */
+  get oneKey(): ByteRange {
+    return { key: this.messageKey, range_end: Buffer.concat([this.messageKey, SMALLEST_KEY]) };
   }
 
   get messageKey(): Buffer {

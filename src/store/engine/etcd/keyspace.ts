@@ -169,13 +169,17 @@ export class Keyspace {
   async #scan(args: readonly string[], moment: ReadPoint): Promise<Reply> {
     const cursor = args[0] ?? '';
     if (!/^\d{1,20}$/.test(cursor)) return INVALID_CURSOR;
-    const options = parseScanOptions(args);
+    let start = '';
+    const options = parseScanOptions(args, 'keys', pattern => {
+      start = literalStartOf(pattern);
+      return new Glob(pattern);
+    });
     if ('kind' in options) return options;
     const after = this.#cursors.find(cursor);
     if (after === undefined) return INVALID_CURSOR;
     const page = await this.#list(
       {
-        ...this.#range.beginningWith('', after),
+        ...this.#range.beginningWith(start, after),
         keys_only: options.type === null,
         limit: Math.min(options.count, PAGE_KEYS),
       },
@@ -223,7 +227,7 @@ export class Keyspace {
   }
 
   #fetch(request: IRangeRequest, { revision, serializable, untilMs }: RequestPoint): Promise<IRangeResponse> {
-    return this.#client.repeatably(untilMs, (etcd, limit) =>
+    return this.#client.read(untilMs, (etcd, limit) =>
       etcd.kv.range({ ...request, revision, serializable }, limit),
     );
   }

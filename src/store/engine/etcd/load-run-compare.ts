@@ -4,14 +4,14 @@
  *
  * @module
  */
-import type { ICompare, IRequestOp, ITxnRequest, ITxnResponse } from 'etcd3';
+import type { ICompare, ILeaseGrantRequest, IRequestOp, ITxnRequest, ITxnResponse } from 'etcd3';
 import { type BatchRecord, batchOf } from '../../kv/batch-records.ts';
 import { KeyRun, type KeyRunResult } from '../../kv/key-run.ts';
 import { withoutLateLocks } from '../../kv/late-locks.ts';
 import type { Reply } from '../../kv/replies/reply.ts';
 import type { ScriptHome } from '../../kv/scripts/script-home.ts';
 import { NO_DEADLINE } from '../../kv/store/entry.ts';
-import { type DeadlineLeases, MAX_DEADLINE_MS, NO_LEASE, secondsToLive } from './deadline-lease.ts';
+import { MAX_DEADLINE_MS, NO_LEASE, randomShard, secondsToLive } from './deadline-lease.ts';
 import type { EtcdClient } from './etcd-client.ts';
 import { EtcdFailure, failureOf } from './etcd-failure.ts';
 import type { GatewayClock } from './gateway-clock.ts';
@@ -40,6 +40,8 @@ const SEEDS = 2 ** 31;
  */
 const TRACE = Buffer.alloc(0);
 const TRACE_AGE_MS = 24 * 60 * 60 * 1000;
+
+type LeaseOf = (deadlineMs: number) => string;
 
 /** New state of a key. */
 interface KeyWrite {
@@ -119,6 +121,9 @@ export class LoadRunCompare {
     const keys = [...new Set(records.flatMap(record => record.keys))];
     let fetched = await certainly(this.#fetcher.fetch(keys, false, untilMs));
     let stamp: Stamp | undefined;
+    // One shard serves all keys and attempts, because each further lease costs a write.
+    const shard = randomShard();
+    const leaseOf: LeaseOf = deadlineMs => this.#range.leases.of(deadlineMs, shard);
     const missing = new MissingKeys(
       this.#fetcher,
       history,
@@ -138,7 +143,7 @@ export class LoadRunCompare {
         scripts: this.#scripts,
       });
       const { result, replies } = this.#execute(run, batchOf(batch, records, stamp.exactMs), stamp);
-      const writes = writesOf(result, fetched.keys, this.#range.leases, nowMs);
+      const writes = writesOf(result, fetched.keys, leaseOf, nowMs);
       if (writes.length === 0) return replies;
       await this.#grantLeases(writes, nowMs, untilMs);
       const response = await this.#commit(keys, fetched, writes, untilMs);
@@ -259,13 +264,13 @@ export class LoadRunCompare {
 
   /** Grants the leases that are needed. An existing lease of another transaction with the same deadline can be used too. */
   async #grantLeases(writes: readonly KeyWrite[], nowMs: number, untilMs: number): Promise<void> {
-    const deadlines = new Set<number>();
-    for (const { grantMs } of writes) if (grantMs !== null) deadlines.add(grantMs);
-    await certainly(Promise.all([...deadlines].map(deadlineMs => this.#grant(deadlineMs, nowMs, untilMs))));
+    const leases = new Map<string, number>();
+    for (const { lease, grantMs } of writes)
+      if (grantMs !== null) leases.set(lease, secondsToLive(grantMs, nowMs));
+    await certainly(Promise.all([...leases].map(([ID, TTL]) => this.#grant({ ID, TTL }, untilMs))));
   }
 
-  async #grant(deadlineMs: number, nowMs: number, untilMs: number): Promise<void> {
-    const request = { ID: this.#range.leases.of(deadlineMs), TTL: secondsToLive(deadlineMs, nowMs) };
+  async #grant(request: ILeaseGrantRequest, untilMs: number): Promise<void> {
     try {
       await this.#client.repeatably(untilMs, (etcd, limit) => etcd.leaseClient.leaseGrant(request, limit));
     } catch (error) {
@@ -277,16 +282,16 @@ export class LoadRunCompare {
 function writesOf(
   { changes, created }: KeyRunResult,
   before: ReadonlyMap<string, StoredKey>,
-  leases: DeadlineLeases,
+  leaseOf: LeaseOf,
   nowMs: number,
 ): KeyWrite[] {
   const writes: KeyWrite[] = [];
   for (const [key, change] of changes) {
     const stored = before.get(key);
     if (change !== null)
-      writes.push({ key, value: encodeValue(change.value), ...leaseFor(change.deadlineMs, stored, leases) });
+      writes.push({ key, value: encodeValue(change.value), ...leaseFor(change.deadlineMs, stored, leaseOf) });
     else if (created.has(key) && !isAlive(stored, nowMs))
-      writes.push({ key, value: TRACE, ...leaseFor(nowMs - TRACE_AGE_MS, stored, leases) });
+      writes.push({ key, value: TRACE, ...leaseFor(nowMs - TRACE_AGE_MS, stored, leaseOf) });
     else if (stored !== undefined) writes.push({ key, value: null, lease: NO_LEASE, grantMs: null });
   }
   return writes;
@@ -296,14 +301,14 @@ function writesOf(
 function leaseFor(
   deadlineMs: number,
   stored: StoredKey | undefined,
-  leases: DeadlineLeases,
+  leaseOf: LeaseOf,
 ): Pick<KeyWrite, 'lease' | 'grantMs'> {
   if (deadlineMs === NO_DEADLINE) return { lease: NO_LEASE, grantMs: null };
   if (stored?.deadlineMs === deadlineMs) return { lease: stored.lease, grantMs: null };
   if (deadlineMs > MAX_DEADLINE_MS) {
     throw new EtcdFailure('refused', 'etcd cannot carry an expiry that far in the future', 'not-offered');
   }
-  return { lease: leases.of(deadlineMs), grantMs: deadlineMs };
+  return { lease: leaseOf(deadlineMs), grantMs: deadlineMs };
 }
 
 /** Runs work without effects that clients can see. If it fails, nothing was executed. */

@@ -32,6 +32,9 @@ export type MemberState =
 
 const isLed = (state: MemberState | undefined): boolean => state?.reachable === true && state.leader !== '0';
 
+/** etcdctl and the log of etcd print ids in this form. */
+const hexOf = (id: string): string => BigInt(id).toString(16);
+
 export class MemberWatch {
   readonly #client: EtcdClient;
   readonly #endpoints: readonly string[];
@@ -41,13 +44,27 @@ export class MemberWatch {
   #timer: NodeJS.Timeout | null = null;
   #closed = false;
   #listedAtMs = Number.NEGATIVE_INFINITY;
+  readonly #report: (text: string) => void;
+  /** The cluster of the first member that has answered. */
+  #clusterId: string | undefined;
+  /** The cluster that each member has named last. */
+  readonly #clusterIds: (string | undefined)[];
+  /** One sentence for each endpoint that belongs to another cluster. */
+  strangers: readonly string[] = [];
   states: readonly MemberState[];
   /** The raised alarms, such as `NOSPACE`, according to the last members that have answered. */
   alarms: readonly string[] = [];
   onAlarms: () => void = () => {};
 
   /** @param keys keys that this user may read */
-  constructor(client: EtcdClient, endpoints: readonly string[], keys: ByteRange) {
+  constructor(
+    client: EtcdClient,
+    endpoints: readonly string[],
+    keys: ByteRange,
+    report = (_text: string): void => {},
+  ) {
+    this.#report = report;
+    this.#clusterIds = endpoints.map(() => undefined);
     this.#keys = keys;
     this.#client = client;
     this.#endpoints = endpoints;
@@ -98,15 +115,41 @@ export class MemberWatch {
 
   async #look(): Promise<void> {
     const errors: string[] = [];
-    this.states = await Promise.all(
+    const states = await Promise.all(
       this.#endpoints.map((endpoint, index) => this.#stateOf(endpoint, index, errors)),
     );
+    this.states = this.#admit(states);
     const reached = this.states.findIndex(({ reachable }) => reachable);
     if (reached === -1) return;
     const alarms = this.#isForRoot ? await this.#listAlarms(reached) : alarmsIn(errors);
     if (alarms.join() === this.alarms.join()) return;
     this.alarms = alarms;
     this.onAlarms();
+  }
+
+  /** Lets only the members of one cluster get calls, because two clusters would both grant a lock. Other members count as unreachable. */
+  #admit(states: readonly MemberState[]): readonly MemberState[] {
+    const ids = this.#clusterIds;
+    // A restore from a backup gives all members a new id.
+    if (this.#clusterId === undefined || new Set(ids).size === 1)
+      this.#clusterId = ids.find(id => id !== undefined);
+    const own = this.#clusterId;
+    if (own === undefined) return states;
+    this.#client.admit(ids.map(id => id === own));
+    const strangers: string[] = [];
+    const admitted = states.map((state, index): MemberState => {
+      const { endpoint } = state;
+      const id = ids[index] ?? own;
+      if (id === own) return state;
+      const why = `it belongs to the etcd cluster ${hexOf(id)}, not to ${hexOf(own)}`;
+      strangers.push(`the gateway refuses the endpoint ${endpoint}: ${why}`);
+      return { endpoint, reachable: false, why };
+    });
+    // After the first query, the gateway ends with this text instead.
+    const news = this.#timer === null ? [] : strangers.filter(text => !this.strangers.includes(text));
+    for (const text of news) this.#report(text);
+    this.strangers = strangers;
+    return admitted;
   }
 
   #ask<T>(index: number, call: EtcdCall<T>): Promise<T> {
@@ -130,7 +173,9 @@ export class MemberWatch {
     if (this.#isForRoot) return this.#stateByReading(endpoint, index);
     try {
       const status = await this.#ask(index, (etcd, limit) => etcd.maintenance.status(limit));
-      errors.push(...status.errors);
+      const { cluster_id: clusterId } = status.header;
+      this.#clusterIds[index] = clusterId;
+      if (clusterId === (this.#clusterId ?? clusterId)) errors.push(...status.errors);
       return {
         endpoint,
         reachable: true,
@@ -153,6 +198,7 @@ export class MemberWatch {
     try {
       const request = { ...this.#keys, limit: 1, keys_only: true };
       const found = await this.#ask(index, (etcd, limit) => etcd.kv.range(request, limit));
+      this.#clusterIds[index] = found.header.cluster_id;
       const { member_id: member, raft_term: term } = found.header;
       const unknown = { version: '?', leader: '?', raftIndex: 0 };
       return { endpoint, reachable: true, member, term: Number(term), ...unknown };

@@ -21,6 +21,10 @@ export interface EtcdOptions {
   readonly username?: string;
   readonly password?: string;
   readonly tls?: EtcdTls;
+  /** Returns the credentials that their files hold now. It throws if a file cannot be read. */
+  readonly reread?: () => EtcdCredentials;
+  /** Receives problems that the operator should fix. */
+  readonly report?: (text: string) => void;
   /** Timeout of one transaction including its retries. Default 5000. */
   readonly timeoutMs?: number;
   /** Value of `--max-txn-ops` on the members. Default 128, as in etcd. */
@@ -32,6 +36,8 @@ export interface EtcdOptions {
   /** Whether the engine removes expired keys from etcd on its own and for reads. If false, reads only hide them. Default true. */
   readonly removesExpired?: boolean;
 }
+
+export type EtcdCredentials = Pick<EtcdOptions, 'username' | 'password' | 'tls'>;
 
 export const DEFAULT_PREFIX = 'raftkv/';
 

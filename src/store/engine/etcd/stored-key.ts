@@ -83,7 +83,7 @@ export class KeyFetcher {
           keys_only: true,
         },
       }));
-      responses.push(this.#client.repeatably(untilMs, (etcd, limit) => etcd.kv.txn({ success }, limit)));
+      responses.push(this.#client.read(untilMs, (etcd, limit) => etcd.kv.txn({ success }, limit)));
     }
     const results = (await Promise.all(responses)).flatMap(({ responses }) => responses);
     return results.some(({ response_range }) => response_range.kvs.length > 0);
@@ -108,8 +108,8 @@ export class KeyFetcher {
     const success = this.requestsFor(wanted, revision, serializable);
     // A transaction without reads would be answered by one member with its own, possibly outdated state. So a count is added.
     if (success.length === 0 && !serializable)
-      success.push({ request_range: { ...this.#range.beginningWith(''), count_only: true } });
-    return this.#client.repeatably(untilMs, (etcd, limit) => etcd.kv.txn({ success }, limit));
+      success.push({ request_range: { ...this.#range.oneKey, count_only: true } });
+    return this.#client.read(untilMs, (etcd, limit) => etcd.kv.txn({ success }, limit));
   }
 
   async #decode(entries: readonly IKeyValue[], revision: number, untilMs: number): Promise<FetchedKeys> {
@@ -133,7 +133,7 @@ export class KeyFetcher {
     );
     const ttls = new Map<string, number>();
     const lookUp = async (ID: string): Promise<void> => {
-      const { TTL } = await this.#client.repeatably(untilMs, (etcd, limit) =>
+      const { TTL } = await this.#client.read(untilMs, (etcd, limit) =>
         etcd.leaseClient.leaseTimeToLive({ ID }, limit),
       );
       ttls.set(ID, Math.max(0, Number(TTL)) * 1000 + ROUNDED_OFF_MS);
