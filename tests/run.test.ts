@@ -261,4 +261,15 @@ test('a file that takes longer than the limit is left alone as long as its tests
   assert.equal(lastLine, '13 passed, 0 failed, 0 skipped');
 });
 
+test('the runner names the test in which a file has crashed', async () => {
+  const crashes = `import { suite } from 'uvu';
+    const test = suite('some');
+    test('the first passes', () => {});
+    test('the second crashes', () => new Promise(() => setTimeout(() => { throw new Error('late'); })));
+    test.run();`;
+  const { output } = await run({ crashes });
+  assert.match(output, /^FAIL crashes.test.ts .*\(exit 1, in the test "the second crashes"\)$/m);
+  assert.doesNotMatch(output, /the first passes/);
+});
+
 test.run();

@@ -8,6 +8,8 @@
  * so it always arrives whole, and no text uses it.
  */
 export const NEXT_MARK = '\uE5F1';
+/** Such a process prints the name of each test that begins between two of these marks. The name is empty between two suites. */
+export const TEST_MARK = '\uE5F2';
 /** Descriptor from which such a process reads the path of the file. */
 export const FILES_FD = 3;
 /** Label of the line that such a process adds to uvu's summary. */
@@ -34,12 +36,22 @@ function count(output: string, label: string): number {
 }
 
 /** @param end how the process ended if that was wrong, otherwise empty */
-export function judge(file: string, output: string, end: string, elapsedMs: number): Result {
+export function judge(file: string, printed: string, end: string, elapsedMs: number): Result {
+  const pieces = printed.split(TEST_MARK);
+  const output = pieces.filter((_, at) => at % 2 === 0).join('');
+  const running = pieces.findLast((_, at) => at % 2 === 1) ?? '';
+  const place = running === '' ? '' : `, in the test "${running}"`;
   const total = count(output, 'Total');
   const passed = count(output, 'Passed');
   const skipped = count(output, 'Skipped');
   const verdict =
-    end !== '' ? end : total === 0 && skipped === 0 ? 'no test was run' : passed !== total ? 'failed' : '';
+    end !== ''
+      ? end + place
+      : total === 0 && skipped === 0
+        ? 'no test was run'
+        : passed !== total
+          ? 'failed'
+          : '';
   const failed = verdict === '' ? 0 : Math.max(1, total - passed);
   const processorMs = count(output, PROCESSOR_LABEL);
   return { file, passed, total, skipped, failed, output, elapsedMs, processorMs, verdict };

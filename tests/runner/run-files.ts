@@ -11,7 +11,7 @@ import { flushCompileCache } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { forgetSecrets } from '../../src/base/text/secrets.ts';
 import { processorMs } from './processor-time.ts';
-import { FILES_FD, NEXT_MARK, PROCESSOR_LABEL } from './result.ts';
+import { FILES_FD, NEXT_MARK, PROCESSOR_LABEL, TEST_MARK } from './result.ts';
 
 const MAX_PATH_BYTES = 4_096;
 
@@ -19,6 +19,11 @@ const MAX_PATH_BYTES = 4_096;
 const shared = globalThis as unknown as { UVU_DEFER: boolean; UVU_QUEUE: unknown[][] };
 shared.UVU_DEFER = true;
 const { exec } = await import('uvu');
+
+// uvu has no hook for all suites, but it assigns the name of each test to this field of a suite's state.
+Object.defineProperty(Object.prototype, '__test__', {
+  set: (name: string) => void process.stdout.write(TEST_MARK + name + TEST_MARK),
+});
 
 let isRunning = false;
 /** Processor time of this process when the current file began. */
