@@ -22,7 +22,7 @@ const PANEL_NOTES: Readonly<Record<PanelId, string>> = {
   nodes: 'The role of each node, in a ring or a table (`V`).',
   links: 'The fault of each link. The row is the sending node, and the column the receiving node.',
   events: `The last ${grouped(MAX_EVENT_LINES)} events of the cluster, such as elections, and your commands with their replies.`,
-  log: 'The log of each node. Each cell is one entry, and shows the last digit of its term.',
+  log: 'The log of each node. A cell shows the term of an entry. After your first write, or with the focus, a wide panel adds the command.',
   roles: 'The role of each node over time. A gap means that the cluster reported nothing then.',
   load: `Writes, reads, latency, messages and lost messages in the last ${KEPT_SECONDS} seconds.`,
   store:
@@ -211,7 +211,7 @@ n2  has installed a snapshot of 3.6 MB at index 912
 
 The brackets name the writes that you have typed. A late or lost message makes no event.
 
-If your key or your typed fault causes a repair that ends within 30 seconds, the screen replays it: the leader offers entries, the follower rejects them, the leader goes back, the follower deletes its tail, and the entries arrive. A stage appears only if it has happened. For example, the first offer of a new leader often fits. The Log panel points at the compared entry, and marks deleted entries with \`✕\`.
+If your key or your typed fault causes a repair that ends within 30 seconds, the screen replays it: the leader offers entries, the follower rejects them, the leader goes back, the follower deletes its tail, and the entries arrive. A stage appears only if it has happened. For example, the first offer of a new leader often fits. Log is large meanwhile, and while the logs disagree. It points at the compared entry.
 
 ### The fate of a write
 
@@ -355,7 +355,8 @@ ${panelTable()}
 | Nodes | \`✕\` \`✕▸\` | The link loses messages in both directions, or only in that of the arrow. |
 | Links | \`✕\` \`≡\` | The link is cut, or \`:clog\` holds its messages back. |
 | Links | \`d\` \`f\` | The link has a delay, or any other fault. |
-| Log | \`…\` | Entries that the panel leaves out, such as those of the load. |
+| Log | \`…\`, \`load\` | Entries that are left out, or are the load's. |
+| Log | \`✕\`, \`§\` | A wrong or deleted entry; a change of the members. |
 | Log | \`·\` | An entry that a snapshot has replaced. |
 | Log | an entry in inverse video | The node does not know that the entry is committed. |
 | Log | \`◆\` | Your write is in this column. |

@@ -7,7 +7,7 @@ import type { ClusterHandle } from '../../src/cluster/control/handle.ts';
 import type { Cluster } from '../../src/index.ts';
 import { withVirtualCluster } from '../helpers/virtual/cluster.ts';
 import { LiveScreen } from './live-screen.ts';
-import { ringWords } from './screen-lines.ts';
+import { logCells, ringWords } from './screen-lines.ts';
 
 type Use = (screen: LiveScreen, cluster: Cluster) => Promise<void>;
 
@@ -69,9 +69,9 @@ const withLateStatus = (cluster: Cluster, lateMs: number): ClusterHandle => ({
   stop: () => cluster.stop(),
 });
 
-/** Returns the cells of a node in the Log panel, without their boxes. */
+/** Returns the terms in the log of a node, and a cross for deleted entries. */
 const logOf = (frame: string, node: number): string =>
-  new RegExp(`┃│ +n${node} +\\S ([│\\d✕?]+)`).exec(frame)?.[1]?.replaceAll('│', '') ?? frame;
+  [...new Set(logCells(frame, node).map(([term]) => term))].join('');
 
 test('after a heal, the replay compares, deletes and fills the log, and the event names the lost write', () =>
   withScreen(3, async (screen, cluster) => {
@@ -92,7 +92,7 @@ test('after a heal, the replay compares, deletes and fills the log, and the even
     for (const [at, sentence] of said.entries()) assert.match(ringWords(frames[at] ?? ''), sentence);
     const [first = '', , , compared = '', deleted = '', filled = ''] = frames;
     assert.match(compared, /Log compared: \d+/);
-    assert.is(logOf(compared, 0), logOf(first, 0).replaceAll('?', ''));
+    assert.is(logOf(compared, 0), logOf(first, 0));
     assert.not.match(compared, 'deletes');
     assert.match(logOf(deleted, 0), /^\d+✕+$/);
     assert.match(deleted, /n0 +deletes entr/);

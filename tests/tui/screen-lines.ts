@@ -120,3 +120,12 @@ export function pointedAt(state: State, language: CommandLanguage, column: numbe
 /** Returns the text of the Nodes panel in one line. */
 export const ringWords = (screen: string): string =>
   screen.replace(/^(?:┃([^┃]*)┃.*|.*)$/gm, '$1').replace(/\s+/g, ' ');
+
+/** Returns the texts of a node's cells in the Log panel of the overview, while they show commands. */
+export function logCells(frame: string, node: number): readonly string[] {
+  const row = new RegExp(`[┃│]{2}[ ▶]+n${node} +\\S (.*).$`, 'm').exec(frame)?.[1] ?? '';
+  const cells = row.split('│').map(cell => cell.trim().split(/ {2,}| …$/, 1)[0] ?? '');
+  return cells.filter(
+    cell => /^(?:\d+|✕)(?: |$)/.test(cell) && !/^\d+ (?:wrong|behind|uncommitted)/.test(cell),
+  );
+}

@@ -37,6 +37,7 @@ import { type FollowWatchContext, watchFollowing } from './follow-watch.ts';
 import { type GuestOptions, startGuest, TOUR_NODES } from './guest-cluster.ts';
 import { Lesson, type LessonOptions } from './lesson.ts';
 import { type LoadContext, LoadControl } from './load-control.ts';
+import { type LogWatchContext, watchLogs } from './log-watch.ts';
 import { watchMessages } from './message-watch.ts';
 import type { Poll } from './poll.ts';
 import { ScriptSession } from './script-session.ts';
@@ -47,6 +48,7 @@ export interface ActivityContext
     LoadContext,
     Omit<FateWatchContext, 'handle'>,
     Pick<LessonOptions, 'replay'>,
+    Pick<LogWatchContext, 'logInterest'>,
     Pick<FollowWatchContext, 'followInterest'> {
   /** Shows another cluster until `leave` is called. */
   readonly visit: (guest: ClusterHandle, facts: GuestFacts) => void;
@@ -96,6 +98,7 @@ export class Activities {
       watchFlights(context),
       watchFollowing(context),
       watchFates(context),
+      watchLogs(context),
     ];
   }
 

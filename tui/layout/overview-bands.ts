@@ -42,6 +42,7 @@ const SMALL_RING_WIDTH = 40;
 /** Share of the width for the panels beside the ring: on a wide screen, and while one of them is enlarged. */
 const SIDE_SHARE = 0.36;
 const LARGE_SIDE_SHARE = 0.55;
+const LARGE_LOG_SHARE = 0.67;
 /** Maximum share of the width for the keys on a narrow screen, and for the larger panel while the keys or the events are enlarged. */
 const KEYS_SHARE = 0.45;
 const LARGE_LOWER_SHARE = 0.7;
@@ -61,6 +62,8 @@ const MIN_ADDED_HEIGHT = 10;
 export interface OverviewChoices {
   /** The panel that gets more room; null: none. */
   readonly enlarged: PanelId | null;
+  /** Whether the log takes the large place, because the logs disagree or a repair plays. */
+  readonly hasLargeLog: boolean;
   /** Whether the links panel should show its matrix, and whether the user has asked for that. */
   readonly needsMatrix: boolean;
   readonly isMatrixChosen: boolean;
@@ -93,10 +96,10 @@ const heightOfBoth = (nodes: number): number => 2 * (nodes + TABLE_FRAME) + 1;
 /** Divides the column beside the ring. The matrix takes the place of the log only if the user has asked for it. */
 function sideHeights(
   { nodes, focus, columns }: LayoutInput,
-  { enlarged, needsMatrix, isMatrixChosen, hasLoad, isLesson }: OverviewChoices,
+  { enlarged, needsMatrix, isMatrixChosen, hasLoad, isLesson, hasLargeLog }: OverviewChoices,
   { width, height }: Size,
 ): Heights {
-  if (isLesson && !needsMatrix) return [['log', height]];
+  if (hasLargeLog || (isLesson && !needsMatrix)) return [['log', height]];
   const boxedHeight = BOX_ROWS * nodes + TABLE_FRAME;
   const matrixHeight = nodes + TABLE_FRAME + 1;
   const hasRoomForBoth = height >= heightOfBoth(nodes);
@@ -126,8 +129,9 @@ function sideHeights(
   ];
 }
 
-function sideWidth({ columns, nodes }: LayoutInput, { enlarged }: OverviewChoices): number {
+function sideWidth({ columns, nodes }: LayoutInput, { enlarged, hasLargeLog }: OverviewChoices): number {
   const narrowest = linksWidth(0, 0);
+  if (hasLargeLog) return Math.min(columns - SMALL_RING_WIDTH, Math.floor(columns * LARGE_LOG_SHARE));
   if (enlarged === 'nodes') return narrowest;
   // On a narrow screen, a matrix that fits leaves the ring the room for its values.
   const fitsBeside =
@@ -243,7 +247,7 @@ function followingBands(
   );
   const side = sideWidth(input, choices);
   const logHeight = nodes + TABLE_FRAME;
-  const hasBoth = choices.needsMatrix && top > 2 * logHeight;
+  const hasBoth = choices.needsMatrix && !choices.hasLargeLog && top > 2 * logHeight;
   const heights: Heights = hasBoth
     ? [
         ['links', top - logHeight],
@@ -286,5 +290,7 @@ export function overviewBands(
   const hasFocused = bands.some(
     band => band.kind === 'panels' && band.panels.some(({ panel }) => panel === input.focus),
   );
-  return hasFocused ? bands : arranged(input, { ...choices, enlarged: input.focus }, available);
+  return hasFocused
+    ? bands
+    : arranged(input, { ...choices, enlarged: input.focus, hasLargeLog: false }, available);
 }

@@ -95,6 +95,8 @@ function overviewChoices(state: State): OverviewChoices {
   const step = listedRecord(state)?.step;
   return {
     enlarged: enlarged === focus ? enlarged : null,
+    // The user's own choice of a panel comes first.
+    hasLargeLog: state.logPlace.isLarge && !isChosen && (enlarged !== focus || focus === 'log'),
     readsSteps: enlarged === 'events' && focus === enlarged && steppedRecord(state) !== null,
     lower: lowerPanel(state),
     keysWidth: max => replicaTableWidth(state, max - FRAME_WIDTH) + FRAME_WIDTH,

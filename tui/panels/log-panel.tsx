@@ -21,11 +21,11 @@ import { windowStart } from '../layout/window-start.ts';
 import { BOX_SIZE, LogPicture, logRemark } from '../pictures/log.ts';
 import { lookOf } from '../pictures/node-look.ts';
 import { span } from '../pictures/rows.ts';
-import { electionAtCursor } from '../state/election-replay.ts';
-import { followedCopies, steppedRecord } from '../state/following.ts';
+import { followedCopies } from '../state/following.ts';
 import { isGuided } from '../state/guided.ts';
 import { listedNodes } from '../state/lists/node-list.ts';
 import { entryCursor } from '../state/lists/selection.ts';
+import { shownFacts } from '../state/log-place.ts';
 import { isOverview } from '../state/overview.ts';
 import { activityOf } from '../state/samples.ts';
 import { ownEntries } from '../state/write-fates.ts';
@@ -36,6 +36,9 @@ const REMARK_WIDTH = 20;
 /** Minimum width of a panel with remarks. In narrower panels, the entries use this space. */
 const MIN_REMARKED_WIDTH = 50;
 const MIN_EXPLAINED_WIDTH = 44;
+/** Minimum width of a row whose cells have commands. A caption speaks of many entries, which must all stay in view. */
+const MIN_TEXT_ROOM = 28;
+const MIN_GUIDED_TEXT_ROOM = 60;
 const MIN_ERROR_LINES = 3;
 const HINT = ['a Raft shows role, term and log by lines like this:', STATE_LINE];
 
@@ -58,7 +61,9 @@ function StandardError({ node }: { readonly node: NodeStatus | undefined }) {
   );
 }
 
-function legendOf(isWide: boolean, mark: string | null): string {
+function legendOf(isWide: boolean, mark: string | null, hasTexts: boolean): string {
+  if (hasTexts)
+    return isWide && mark !== null ? `term and command, ${mark} = your write` : 'term and command';
   if (mark !== null) return isWide ? `digit = term, ${mark} = your write` : `${mark} your write`;
   return isWide ? 'one cell per entry, digit = term' : 'digit = term';
 }
@@ -85,7 +90,9 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const marked = followed.length > 0 || isGuided(state) ? followed : ownEntries(state.events);
   const hasLoad = state.check !== null;
   const isSceneCursor = entryCursor(state) === null;
-  const repair = repairMark(electionAtCursor(state)?.stage.facts ?? steppedRecord(state)?.step.facts ?? []);
+  const repair = repairMark(shownFacts(state));
+  const hasTexts = room >= (isGuided(state) ? MIN_GUIDED_TEXT_ROOM : MIN_TEXT_ROOM);
+  const digests = hasTexts && state.logDigests?.startedAtMs === status.startedAtMs ? state.logDigests : null;
   const picture = new LogPicture({
     status,
     theme,
@@ -94,6 +101,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
     marked,
     repair,
     hasLoad,
+    digests,
     width: room,
     isBoxed,
   });
@@ -111,7 +119,11 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
     ? [`${theme.glyphs.none} = in the snapshot`, `${theme.glyphs.ellipsis} = not drawn`]
     : ['digit = term', ...(theme.level > 0 ? ['filled = uncommitted'] : [])];
   const footer = [`committed up to ${status.commit}`, ...(isWide ? [meanings.join(', ')] : meanings)];
-  const legend = legendOf(width >= MIN_EXPLAINED_WIDTH, marked.length > 0 ? theme.glyphs.entry : null);
+  const legend = legendOf(
+    width >= MIN_EXPLAINED_WIDTH,
+    marked.length > 0 ? theme.glyphs.entry : null,
+    digests !== null,
+  );
   return (
     <Panel
       about={cursor === null && repair === null && !isCut ? legend : ''}

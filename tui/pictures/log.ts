@@ -1,10 +1,12 @@
 /**
- * Draws logs: one cell for each entry, with its term as the digit. Stretches without a difference are folded.
+ * Draws logs: one cell for each entry, with its term as the digit. Stretches without a difference are folded. Where there is room, a cell
+ * also has the command.
  *
  * @module
  */
 
 import { compact } from '../../src/base/display/format.ts';
+import { fit } from '../../src/base/display/text.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import { type LogColumn, logColumns } from '../../src/explain/view/log-columns.ts';
 import {
@@ -17,8 +19,10 @@ import {
 import type { RepairMark } from '../../src/explain/view/repair-stages.ts';
 import type { EntryAt } from '../../src/explain/view/selected.ts';
 import type { EntryPosition } from '../../src/store/raft/types/decision.ts';
+import type { LogDigests } from '../state/log-digests.ts';
 import { activityOf } from '../state/samples.ts';
 import type { StyleName, Theme } from '../theme/theme.ts';
+import { type CellColumn, LogCells } from './log-cells.ts';
 import { lookOf } from './node-look.ts';
 import { inverse, type Row, type Span, span } from './rows.ts';
 
@@ -64,6 +68,8 @@ interface LogOptions {
   readonly repair?: RepairMark | null;
   /** Whether a load appends entries all the time. Its older entries are then folded. */
   readonly hasLoad: boolean;
+  /** The content of the entries. Without it, a cell has only the term. */
+  readonly digests?: LogDigests | null;
   readonly width: number;
   /** Whether entries are boxes, as in the Raft paper. */
   readonly isBoxed: boolean;
@@ -71,13 +77,14 @@ interface LogOptions {
 
 export class LogPicture {
   readonly #options: LogOptions;
-  readonly #columns: readonly LogColumn[];
+  readonly #columns: readonly (LogColumn | CellColumn)[];
+  readonly #cells: LogCells | null = null;
   readonly #entryWidth: number;
   /** The marked entries that some log still has. */
   readonly #marked: readonly EntryPosition[];
 
   constructor(options: LogOptions) {
-    const { status, cursor, marked, repair, hasLoad, width, isBoxed } = options;
+    const { status, cursor, marked, repair = null, hasLoad, digests, theme, width, isBoxed } = options;
     this.#options = options;
     this.#entryWidth = isBoxed ? BOX_SIZE : 1;
     const logs = status.nodes.flatMap(({ raft, state }) =>
@@ -91,6 +98,21 @@ export class LogPicture {
       ...(repair ? [repair.from, repair.to] : []),
       ...this.#marked.slice(0, maxPinned).map(({ index }) => index),
     ];
+    if (digests) {
+      this.#cells = new LogCells({
+        status,
+        digests,
+        glyphs: theme.glyphs,
+        repair,
+        pinned: [...(cursor === null ? [] : [cursor.index]), ...(repair === null ? [] : [repair.from])],
+        marked: this.#marked.map(({ index }) => index),
+        isWrong: (node, index) => this.#isWrong(node, index),
+        width,
+        foldWidth: FOLD_WIDTH,
+      });
+      this.#columns = this.#cells.columns;
+      return;
+    }
     // The number of a marked entry needs room to the right of the entry.
     const spare = pinned.length === 0 ? 0 : String(Math.max(...pinned)).length;
     const room = {
@@ -118,6 +140,7 @@ export class LogPicture {
 
   /** Draws the indexes of the first entry, of each entry after a fold, and of some more. A tick marks their entries, and a diamond a marked one. */
   scale(): Row {
+    if (this.#cells !== null) return this.#columns.map(column => this.#heading(column));
     const { cursor, repair, width, theme, isBoxed } = this.#options;
     const middle = isBoxed ? 1 : 0;
     const cells = new Array<string>(width).fill(' ');
@@ -131,7 +154,7 @@ export class LogPicture {
     const entries = this.#columns.flatMap((column, at) => {
       const place = left;
       left += this.#widthOf(column);
-      return column.kind === 'fold'
+      return column.kind !== 'entry'
         ? []
         : [{ place, ...column, isFirst: this.#columns[at - 1]?.kind !== 'entry' }];
     });
@@ -158,11 +181,10 @@ export class LogPicture {
   }
 
   rows(node: NodeStatus): readonly Row[] {
-    const last = node.raft?.lastIndex ?? 0;
-    const cells = this.#columns.map(column => {
-      if (column.kind === 'entry') return this.#entry(node, column.index);
-      return span(last >= column.from ? ` ${this.#options.theme.glyphs.ellipsis} ` : '   ', 'dim');
-    });
+    if (this.#cells !== null) return this.#rowsWithTexts(node, this.#cells);
+    const cells = this.#columns.map(column =>
+      column.kind === 'entry' ? this.#entry(node, column.index) : this.#fold(node, column.from),
+    );
     if (!this.#options.isBoxed) return [cells];
     const isEntry = ({ text, style }: Span): boolean => /\d/.test(text) || style === 'bad';
     const boxed = (draw: (cell: Span) => Row, other: (cell: Span) => string): Row =>
@@ -179,12 +201,60 @@ export class LogPicture {
     return [edge('╭─╮'), sides, edge('╰─╯')];
   }
 
-  #widthOf(column: LogColumn): number {
+  #fold({ raft }: NodeStatus, from: number): Span {
+    return span((raft?.lastIndex ?? 0) >= from ? ` ${this.#options.theme.glyphs.ellipsis} ` : '   ', 'dim');
+  }
+
+  /** Returns the first index of a cell, after the mark of the cursor or of the user's write. */
+  #heading(column: LogColumn | CellColumn): Span {
+    const { cursor, repair, theme } = this.#options;
+    if (column.kind !== 'cell') return span(' '.repeat(FOLD_WIDTH));
+    const { from, to, width } = column;
+    const isPointedAt = from === (cursor?.index ?? repair?.from);
+    const isOwn = this.#marked.some(({ index }) => index === from);
+    const mark = isPointedAt ? theme.glyphs.above : isOwn ? theme.glyphs.entry : ' ';
+    const range = `${from}${theme.glyphs.ellipsis}${to}`;
+    return span(
+      fit(`${mark}${to > from && range.length < width ? range : from}`, width),
+      isPointedAt ? 'focus' : 'dim',
+    );
+  }
+
+  #rowsWithTexts(node: NodeStatus, cells: LogCells): readonly Row[] {
+    const { isBoxed, theme } = this.#options;
+    const drawn = cells.columns.map((column): readonly [edge: (ends: string) => Span, middle: Row] => {
+      const width = this.#widthOf(column);
+      const blank = (): Span => span(' '.repeat(width));
+      if (column.kind === 'fold') return [blank, [this.#fold(node, column.from)]];
+      const look = this.#entry(node, column.from);
+      const text = cells.textOf(node, column);
+      const inner = { ...look, text: fit(text || look.text, width - 2) };
+      if (!isBoxed) return [blank, [span(theme.glyphs.separator, 'dim'), inner, span(' ')]];
+      if (text === '') return [blank, [span(' '), inner, span(' ')]];
+      const side = span('│', look.style);
+      return [
+        ([left, right]) => span(`${left}${'─'.repeat(width - 2)}${right}`, look.style),
+        [side, inner, side],
+      ];
+    });
+    const middle = drawn.flatMap(([, row]) => row);
+    return isBoxed
+      ? [drawn.map(([edge]) => edge('╭╮')), middle, drawn.map(([edge]) => edge('╰╯'))]
+      : [middle];
+  }
+
+  #isWrong(node: NodeStatus, index: number): boolean {
+    const [leader, term] = [leaderOf(this.#options.status), termAt(node, index)];
+    return leader !== undefined && leader !== node && term !== null && contradicts(leader, index, term);
+  }
+
+  #widthOf(column: LogColumn | CellColumn): number {
+    if (column.kind === 'cell') return column.width;
     return column.kind === 'entry' ? this.#entryWidth : FOLD_WIDTH;
   }
 
   #entry(node: NodeStatus, index: number): Span {
-    const { status, theme, cursor, isSceneCursor, repair } = this.#options;
+    const { theme, cursor, isSceneCursor, repair } = this.#options;
     const term = termAt(node, index);
     const { raft } = node;
     const isSelected = cursor?.node === node.node && cursor.index === index;
@@ -202,9 +272,7 @@ export class LogPicture {
     const digit = String(term % 10);
     if (isSelected)
       return isSceneCursor && index <= raft.commit ? span(digit, 'focus') : inverse(digit, 'focus');
-    const leader = leaderOf(status);
-    if (leader !== undefined && leader !== node && contradicts(leader, index, term))
-      return inverse(digit, 'bad');
+    if (this.#isWrong(node, index)) return inverse(digit, 'bad');
     const style = node.state === 'up' ? (TERM_STYLES[term % TERM_STYLES.length] ?? 'plain') : 'dim';
     return { text: digit, style, inverse: index > raft.commit && theme.level > 0 };
   }

@@ -6,14 +6,17 @@
 import { isForeign, standsStill } from '../../src/explain/view/status-facts.ts';
 import type { WantedFates } from '../activities/fate-watch.ts';
 import type { FollowInterest } from '../activities/follow-watch.ts';
+import type { LogInterest } from '../activities/log-watch.ts';
 import type { WatchedKeys } from '../activities/store-watch.ts';
 import { isShown } from '../layout/screen-layout.ts';
+import type { EventLine } from '../state/event-lines.ts';
 import { willStandStill } from '../state/expected-speed.ts';
 import { isGuided } from '../state/guided.ts';
 import { selectedKey } from '../state/lists/key-list.ts';
+import { forksOf } from '../state/log-place.ts';
 import { hasOverviewRoom, isOverview } from '../state/overview.ts';
 import type { State } from '../state/state.ts';
-import { openFateIds } from '../state/write-fates.ts';
+import { openFateIds, ownEntries } from '../state/write-fates.ts';
 
 export function watchedKeysOf(state: State): WatchedKeys | null {
   const { replicas, jobs, events, mode, phase, following } = state;
@@ -62,4 +65,26 @@ export function wantedFatesOf(state: State): WantedFates | null {
   if (status === null || isForeign(status) || (ids.length === 0 && !isWaiting)) return null;
   const members = status.nodes.filter(({ state }) => state !== 'removed');
   return { ids, nodes: [...new Map(members.map(({ host, node }) => [host, node])).values()] };
+}
+
+/** Of more typed writes, only the newest are read however old they are. */
+const MAX_WANTED_WRITES = 20;
+
+/** While the load is the only writer that the screen knows of, and nobody looks at the logs, the content of entries is not worth its cost. */
+export function logInterestOf(state: State): LogInterest | null {
+  const { status, events, phase } = state.present ?? state;
+  if (status === null || phase.kind !== 'running' || isForeign(status)) return null;
+  const { logDigests: known, logPlace, focus, check, jobs } = state;
+  const wanted = [
+    ...ownEntries(events)
+      .slice(0, MAX_WANTED_WRITES)
+      .map(({ index }) => index),
+    ...forksOf(status),
+  ];
+  const hasLoad = check !== null;
+  const isWatched = known !== null || wanted.length > 0 || logPlace.isLarge || focus === 'log';
+  const hasNews = ({ kind, isWrite }: EventLine): boolean => kind === 'membership' || isWrite === true;
+  if (!isWatched && !isGuided(state) && !events.lines.some(hasNews)) return null;
+  const version = `${events.nextId} ${jobs.length} ${wanted} ${status.term} ${status.nodes.map(({ keys }) => keys)}`;
+  return { status, known, wanted, version, hasLoad };
 }

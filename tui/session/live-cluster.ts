@@ -29,7 +29,13 @@ import type { SessionEvent } from '../state/session-event.ts';
 import type { Activities as ActivityViews } from '../state/state.ts';
 import type { Cause, StateStore } from '../state/store.ts';
 import { IdleDetector } from './idle-detector.ts';
-import { followInterestOf, replaysElections, wantedFatesOf, watchedKeysOf } from './interests.ts';
+import {
+  followInterestOf,
+  logInterestOf,
+  replaysElections,
+  wantedFatesOf,
+  watchedKeysOf,
+} from './interests.ts';
 import type { SessionOptions } from './session-options.ts';
 import { Silence } from './silence.ts';
 
@@ -64,10 +70,11 @@ interface Guest {
 }
 
 /** Whether news comes from a timer, so that it can wait for the next regular frame. */
-const isPolled = ({ check, flights, replicas, following }: Partial<ActivityViews>): boolean =>
+const isPolled = ({ check, flights, replicas, following, logDigests }: Partial<ActivityViews>): boolean =>
   check?.verdict === 'linearizable' ||
   flights !== undefined ||
   replicas !== undefined ||
+  logDigests !== undefined ||
   following !== undefined;
 
 export class LiveCluster {
@@ -115,6 +122,7 @@ export class LiveCluster {
       isRingShown: () => hasSingleFlights(store.state),
       watchedKeys: () => watchedKeysOf(store.state),
       followInterest: () => followInterestOf(store.state),
+      logInterest: () => logInterestOf(store.state),
       wantedFates: () => wantedFatesOf(store.state),
       showFates: polled => happen({ kind: 'fates', polled, nowMs: Date.now() }, 'status'),
       isShown: panel => isShown(store.state, panel),

@@ -59,6 +59,7 @@ import {
 } from '../state/following.ts';
 import { placeOfSelected } from '../state/lists/clients.ts';
 import { withSelectedKey } from '../state/lists/key-list.ts';
+import { withLogPlace } from '../state/log-place.ts';
 import { isOverview } from '../state/overview.ts';
 import { actNow, inPresent, showMoment, showPresent, withWayBack } from '../state/past.ts';
 import { isRestarted, nextPicture } from '../state/picture.ts';
@@ -423,7 +424,9 @@ function afterReplay(state: State): Transition {
 }
 
 export function update(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {
-  return andThen(takeEvent(state, sessionEvent, language), next => afterReplay(withFreshExplanation(next)));
+  return andThen(takeEvent(state, sessionEvent, language), next =>
+    afterReplay(withFreshExplanation(withLogPlace(next))),
+  );
 }
 
 function takeEvent(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {

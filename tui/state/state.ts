@@ -24,6 +24,7 @@ import type { Cursor } from './cursor.ts';
 import type { EntryKnowledge } from './entry-content.ts';
 import { type EventLine, type EventLines, type EventQuery, NO_EVENTS } from './event-lines.ts';
 import type { Job } from './jobs.ts';
+import type { LogDigests } from './log-digests.ts';
 import type { Look } from './look.ts';
 import { FIRST_COLUMN, type Order } from './ordering.ts';
 import { NO_PICTURE, type Picture } from './picture.ts';
@@ -255,6 +256,8 @@ export interface Activities {
   readonly replicas: Replicas | null;
   /** The connected clients; null: they have not been shown yet. */
   readonly clients: ClientsView | null;
+  /** The content of the log entries; null: none has been read yet. */
+  readonly logDigests: LogDigests | null;
 }
 
 const NO_ACTIVITIES: Activities = {
@@ -270,6 +273,7 @@ const NO_ACTIVITIES: Activities = {
   lastReplay: null,
   replicas: null,
   clients: null,
+  logDigests: null,
 };
 
 /** The parts of the state that are replaced while the past is shown. */
@@ -310,6 +314,8 @@ export interface State extends Picture, Activities {
   readonly zoomed: boolean;
   /** The panel that its digit has enlarged in the overview. It is large only while it has the focus. */
   readonly enlarged: PanelId | null;
+  /** Whether the logs take the large place of the overview by themselves, and since when they should change their size. */
+  readonly logPlace: { readonly isLarge: boolean; readonly dueSinceMs: number | null };
   readonly node: number;
   /** Selected line of the key browser. */
   readonly storeScroll: number;
@@ -415,6 +421,7 @@ export function initialState({
     focus: 'nodes',
     zoomed: false,
     enlarged: null,
+    logPlace: { isLarge: false, dueSinceMs: null },
     node: 0,
     storeScroll: 0,
     client: 0,

@@ -50,6 +50,7 @@ const UNICODE_GLYPHS = {
   arrow: '→',
   both: '⇄',
   minus: '−',
+  members: '§',
   sparks: '▁▂▃▄▅▆▇█',
 };
 export type Glyphs = { readonly [Name in keyof typeof UNICODE_GLYPHS]: string };
@@ -92,6 +93,7 @@ const ASCII_GLYPHS: Glyphs = {
   arrow: '->',
   both: '<>',
   minus: '-',
+  members: '$',
   sparks: '_.,-=+*#',
 };
 

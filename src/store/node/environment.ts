@@ -28,6 +28,8 @@ export type DriverEvent =
       readonly voters: readonly number[];
       readonly outgoing: readonly number[];
       readonly learners: readonly number[];
+      /** The number of voters before, if it was another one. */
+      readonly formerCount?: number;
     }
   | { readonly code: 'state-differs'; readonly index: number; readonly nodes: readonly number[] }
   /** The data in memory does not match its hash. */

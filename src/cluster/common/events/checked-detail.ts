@@ -34,7 +34,7 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
   vote: { voter: number, term: number },
   leader: { term: number },
   'step-down': { term: number, reason: stepDownReason },
-  voters: { voters: nodes, outgoing: nodes, learners: nodes },
+  voters: { voters: nodes, outgoing: nodes, learners: nodes, formerCount: optional(number) },
   'entries-deleted': { first: entry, last: entry, isBySnapshot: optional(flag) },
   'caught-up': { entries: number, index: number },
   started: {},

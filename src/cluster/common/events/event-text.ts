@@ -43,6 +43,11 @@ export function withNumbers(line: string, numbers: Readonly<Record<string, numbe
 export const explainedCommandText = (detail: CommandDetail): string =>
   commandText({ ...detail, line: withNumbers(detail.line, detail.numbers) });
 
+const majorityOf = (voters: number): string => `${Math.floor(voters / 2) + 1} of ${voters}`;
+
+const majorityChange = (before: number | undefined, voters: number): string =>
+  before === undefined ? '' : `: the majority ${majorityOf(before)} becomes ${majorityOf(voters)}`;
+
 const listed = (label: string, nodes: readonly number[]): string =>
   nodes.length === 0 ? '' : `, ${label} ${nodes.join(' ')}`;
 
@@ -81,8 +86,8 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
   ],
   voters: [
     'membership',
-    ({ voters, outgoing, learners }) =>
-      `voters ${voters.join(' ')}${listed('before', outgoing)}${listed('learners', learners)}`,
+    ({ voters, outgoing, learners, formerCount }) =>
+      `voters ${voters.join(' ')}${listed('before', outgoing)}${listed('learners', learners)}${majorityChange(formerCount, voters.length)}`,
   ],
   'data-damaged': [
     'alarm',

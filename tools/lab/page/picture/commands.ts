@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shortText } from '../../../../src/explain/view/short-command.ts';
 import type { ConfChangeKind } from '../../../../src/store/raft/types/conf-change.ts';
 import type { LiveNode, LiveView } from '../../session/lab-view.ts';
 
@@ -10,22 +11,6 @@ export type Command = readonly string[];
 
 export const commandsAt = ({ entries }: LiveNode, index: number): readonly Command[] =>
   entries.find(entry => entry.index === index)?.commands ?? [];
-
-/** Returns a text such as `price=5` or `sold+1`. */
-export function shortText([name = '', key = '', value = '']: Command): string {
-  switch (name.toLowerCase()) {
-    case 'set':
-      return `${key}=${value}`;
-    case 'incr':
-      return `${key}+1`;
-    case 'append':
-      return `${key}+${value}`;
-    case 'raft.session':
-      return 'session';
-    default:
-      return `${name.toUpperCase()} ${key}`;
-  }
-}
 
 const CHANGES: Readonly<Record<ConfChangeKind, string>> = {
   'add-learner': 'learn',

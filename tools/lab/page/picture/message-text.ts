@@ -3,10 +3,12 @@
  *
  * @module
  */
+
 import { termIn } from '../../../../src/explain/view/log-columns.ts';
+import { shortText } from '../../../../src/explain/view/short-command.ts';
 import type { LiveView } from '../../session/lab-view.ts';
 import { isQuiet, type LoggedFlight } from '../../session/logs/flight-log.ts';
-import { commandsAt, entryText, isOwn, shortText } from './commands.ts';
+import { commandsAt, entryText, isOwn } from './commands.ts';
 
 export type Look = 'entries' | 'vote' | 'yes' | 'no' | 'other' | 'beat';
 
