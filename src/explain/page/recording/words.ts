@@ -20,7 +20,7 @@ export const isCaption = ([kind]: Note): boolean => kind === CAPTION;
 export const isText = (note: Note): boolean => isCaption(note) || note[0] === 'result';
 export const isAsked = ([kind, node]: Note): boolean => node === -1 && ASKED.includes(kind);
 
-export const noteText = ([, node, text]: Note): string => (node === -1 ? text : `n${node} ${text}`);
+const noteText = ([, node, text]: Note): string => (node === -1 ? text : `n${node} ${text}`);
 
 /** Returns the current caption, or an empty text if there is none. */
 export function captionAt(moments: Moments, at: number): string {
