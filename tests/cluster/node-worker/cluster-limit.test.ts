@@ -265,8 +265,19 @@ test('a full node has room again after a tenth of its small hashes was deleted',
   replica.runAll(keys.map(key => ['hset', key, 'field', 'v'.repeat(5000)]));
   const { table } = replica.databases.at(0);
   const usedBytes = (): number => 10 * MIB + table.memoryBytes;
-  const memory = { isAtLeast: (bytes: number) => usedBytes() >= bytes, usedBytes, measureNow() {}, close() {} };
-  const limit = new MeasuredLimit(usedBytes(), replica.machine, memory, { isFull: false }, { isCatchingUp: false });
+  const memory = {
+    isAtLeast: (bytes: number) => usedBytes() >= bytes,
+    usedBytes,
+    measureNow() {},
+    close() {},
+  };
+  const limit = new MeasuredLimit(
+    usedBytes(),
+    replica.machine,
+    memory,
+    { isFull: false },
+    { isCatchingUp: false },
+  );
   replica.run('del', ...keys.filter((_, at) => at % 10 === 0));
   const hash = replica.machine.hash();
   assert.ok(limit.isReached());
