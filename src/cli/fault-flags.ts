@@ -32,9 +32,9 @@ export function checkFaultsFit({ faults = [] }: FaultFlags, nodes: number): void
   throw new RefusedOption(`--faults ${faults.join()} needs at least ${needed} nodes`);
 }
 
-/** @param usual the default: every kind with overlaps, or the basic kinds one at a time */
+/** @param usual the default: every kind with overlaps and shapes, or the basic kinds one at a time */
 export function faultMixOf({ faults, overlap }: FaultFlags, usual: 'all' | 'basic'): FaultMix {
-  if (faults === undefined && usual === 'all') return { kinds: FAULT_KINDS, overlaps: true };
+  if (faults === undefined && usual === 'all') return { kinds: FAULT_KINDS, overlaps: true, hasShapes: true };
   return { kinds: faults ?? BASIC_FAULT_KINDS, overlaps: overlap === true };
 }
 

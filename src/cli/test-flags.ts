@@ -12,6 +12,7 @@ import { shellCommand } from '../base/text/shell.ts';
 import type { Threads } from '../cluster/common/threads/threads.ts';
 import { LOCAL_CONFIG } from '../cluster/library/local-config.ts';
 import { withRealTimes } from '../cluster/node-worker/driver-settings.ts';
+import type { RuleName } from '../contract/raft-rules.ts';
 import { namesIn } from '../flags/arguments.ts';
 import type { ExperimentName } from '../harness/experiments.ts';
 import { type Cell, type CellRules, type CellSettings, cellsOf } from '../harness/series/cells.ts';
@@ -50,6 +51,7 @@ export interface TestFlags extends TargetFlags, FaultFlags {
   readonly history?: string;
   readonly report?: string;
   readonly threads?: Threads;
+  readonly without?: readonly RuleName[];
   readonly force?: true;
   readonly details?: true;
   readonly json?: true;

@@ -64,8 +64,8 @@ const tablesOf = (
 ): readonly string[] => [
   summaryText(description, result),
   ...(report === undefined ? [] : [`Report          ${join(report, 'report.html')}`]),
-  verdictLine(result),
   ...(result.ok ? [] : [`again with: ${description.command}`]),
+  verdictLine(result),
 ];
 
 function screenOf(

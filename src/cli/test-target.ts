@@ -26,6 +26,7 @@ import { seriesRunnerOf } from '../cluster/chaos/script/series-runner.ts';
 import type { ClusterOptions } from '../cluster/library/cluster-options.ts';
 import type { ClusterThreads } from '../cluster/library/cluster-threads.ts';
 import type { Access } from '../contract/faults/controls.ts';
+import type { RuleName } from '../contract/raft-rules.ts';
 import type { ClusterStatus } from '../contract/status/status.ts';
 import { addressOf, configOf } from '../flags/arguments.ts';
 import type { ClusterUnderTest } from '../harness/cluster-under-test.ts';
@@ -91,7 +92,10 @@ export const openTarget = async (flags: TargetFlags, load: GuardOptions): Promis
   return attach(addressesOf(status), await controlPortsOf(status, access), access);
 };
 
-type StartOptions = Pick<ClusterOptions, 'seed' | 'signal' | 'traceFile' | 'dataDirectory' | 'threads'>;
+type StartOptions = Pick<
+  ClusterOptions,
+  'seed' | 'signal' | 'traceFile' | 'dataDirectory' | 'threads' | 'breakable'
+>;
 
 export interface OwnTarget extends OpenTarget {
   readonly cluster: CellCluster;
@@ -140,14 +144,25 @@ export const startCellCluster = async (
   };
 };
 
+/** @param rulesOff need a breakable cluster */
 export const startUnderFaults = async (
   settings: CellSettings,
   options: StartOptions,
+  rulesOff: readonly RuleName[] = [],
 ): Promise<OpenTarget> => {
   const target = await startCellCluster(settings, options);
   try {
-    await setFaults(target.cluster.controls, settings);
-    return target;
+    const { controls, label } = target.cluster;
+    for (const name of rulesOff) {
+      const { ok, text } = await controls.execute(`rule ${name} off`);
+      if (!ok) throw new OperationFailed(`--without: ${text}`);
+    }
+    await setFaults(controls, settings);
+    if (rulesOff.length === 0) return target;
+    return {
+      ...target,
+      cluster: { ...target.cluster, label: `${label}, without ${rulesOff.join(' and ')}` },
+    };
   } catch (error) {
     await target.close();
     throw error;

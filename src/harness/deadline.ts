@@ -68,6 +68,7 @@ export class Deadline {
   failedTries = 0;
   #state: 'idle' | 'patient' | 'ending' | 'closed' = 'idle';
   #patienceMs = 0;
+  #maxPatienceMs = Number.POSITIVE_INFINITY;
 
   constructor() {
     this.waiting.addEventListener('abort', () => {
@@ -82,7 +83,14 @@ export class Deadline {
   start(patienceMs: number): void {
     if (this.#state !== 'idle') return;
     this.#state = 'patient';
-    this.#patienceMs = patienceMs;
+    this.#patienceMs = Math.min(patienceMs, this.#maxPatienceMs);
+    this.extend();
+  }
+
+  /** Shortens the patience from now on, also for later calls of `start`. */
+  hurry(patienceMs: number): void {
+    this.#maxPatienceMs = patienceMs;
+    this.#patienceMs = Math.min(this.#patienceMs, patienceMs);
     this.extend();
   }
 

@@ -107,7 +107,11 @@ async function runPhases(run: TestRun, options: ExperimentOptions): Promise<void
   await run.converse(options.durationMs * CONVERSATION_SHARE);
 }
 
+/** One shape of faults would take most of a shorter run. */
+const MIN_SHAPES_MS = 10_000;
+
 async function runDynamic(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
+  if (run.nemesis !== null && options.durationMs < MIN_SHAPES_MS) run.nemesis.shapes = null;
   const { signal } = run.options;
   const phases = runPhases(run, options);
   if (options.isMixedOnly === true || !run.probes.hasScenes)

@@ -16,12 +16,15 @@ import {
 import { FAULT_TABLE, faultKindNamed, type RandomFaultKind } from '../contract/faults/fault-kinds.ts';
 import type { FaultPeriod } from '../contract/faults/fault-period.ts';
 import { pause } from './pause.ts';
+import type { ShapePlayer } from './shape-player.ts';
 
 export interface FaultMix {
   /** Kinds of fault to inject. Kinds that are impossible with this number of nodes are skipped. */
   readonly kinds: readonly RandomFaultKind[];
   /** Whether a fault of another kind joins every second fault after half of its time. */
   readonly overlaps?: boolean;
+  /** Whether a shape of faults follows each fault. Only for built-in nodes that the test has started. */
+  readonly hasShapes?: boolean;
 }
 
 export interface NemesisOptions extends FaultMix {
@@ -65,6 +68,8 @@ export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #generator: FaultGenerator;
   readonly #periods: FaultPeriod[] = [];
+  /** If set, plays a shape after each fault. */
+  shapes: ShapePlayer | null = null;
   #hasRun = false;
   #refusal: string | null = null;
 
@@ -103,8 +108,25 @@ export class Nemesis {
       if (fault !== null && isLongEnough) await this.#fault(fault, faultMs, turn % 2 === 1, signal);
       const restMs = Math.min(spanMs - (nowMs() - startedAt), endsAt - nowMs());
       if (restMs > 0) await pause(restMs, signal);
+      await this.#playShape(endsAt, signal);
     }
     if (this.#options.lift === undefined) await this.healAll();
+  }
+
+  async #playShape(endsAt: number, signal: AbortSignal): Promise<void> {
+    const { intervalMs, nowMs } = this.#options;
+    if (this.shapes === null || signal.aborted || endsAt - nowMs() < intervalMs) return;
+    const ended = new AbortController();
+    if (Number.isFinite(endsAt)) void pause(endsAt - nowMs(), ended.signal).then(() => ended.abort());
+    const inTime = AbortSignal.any([signal, ended.signal]);
+    try {
+      const period = await this.shapes.play(inTime);
+      if (period === null) return;
+      this.#periods.push(period);
+      await pause(intervalMs * (1 - FAULT_SHARE), inTime);
+    } finally {
+      ended.abort();
+    }
   }
 
   /** Repeats the faults of an earlier run at the same times. All faults are removed when it resolves. */

@@ -10,6 +10,7 @@ import { bugText } from '../base/text/bug-text.ts';
 import { plainCount } from '../base/text/count.ts';
 import { BASIC_FAULT_KINDS } from '../contract/faults/fault-kinds.ts';
 import type { FaultPeriod } from '../contract/faults/fault-period.ts';
+import { showsDamage } from '../contract/status/damage.ts';
 import { NewBugs } from '../contract/status/new-bugs.ts';
 import type { ClusterStatus } from '../contract/status/status.ts';
 import { type CheckResult, HistoryError, ModelError } from './check.ts';
@@ -35,6 +36,7 @@ import type { FormCounts } from './met-forms.ts';
 import { type FaultMix, Nemesis } from './nemesis.ts';
 import { Observer, outagesIn, type Timeline } from './observer.ts';
 import { pause } from './pause.ts';
+import { MIN_SHAPE_NODES, ShapePlayer } from './shape-player.ts';
 import { TestProbes } from './test-probes.ts';
 import { UserFaults } from './user-faults.ts';
 import type { KeyDistribution } from './workloads/key-space.ts';
@@ -148,9 +150,12 @@ const PATIENCE_MS = 22_000;
 const PATIENCE_TIMEOUTS = 10;
 /** A read whose reply is lost gets at least this time for a second try. */
 const SECOND_TRY_MS = 4_000;
+/** A store that is proven wrong may never serve again. */
+const PATIENCE_AFTER_PROOF_MS = 3_000;
 
 export class TestRun {
   readonly cluster: ClusterUnderTest;
+  /** Its `signal` also ends the load when the store is proven wrong. */
   readonly options: TestOptions;
   readonly load: Load;
   readonly probes: TestProbes;
@@ -171,6 +176,9 @@ export class TestRun {
   readonly #expectationsBroken: string[] = [];
   readonly #phasesWithoutProbes: string[] = [];
   #conversationPhase: Gap | null = null;
+  readonly #givenSignal: AbortSignal;
+  /** Aborted at the first proof that the store is wrong, with the proof as its reason. */
+  readonly #proven = new AbortController();
   #doubt: string | null = null;
   #firstStatusAtMs: number | null = null;
   #outOfMemory: string | null = null;
@@ -179,7 +187,8 @@ export class TestRun {
   #hasRestoredFaults = false;
 
   constructor(cluster: ClusterUnderTest, options: TestOptions) {
-    this.options = options;
+    this.#givenSignal = options.signal;
+    this.options = { ...options, signal: AbortSignal.any([options.signal, this.#proven.signal]) };
     this.#convergeMs = options.convergeMs ?? DEFAULT_CONVERGE_MS;
     this.load = new Load({
       nodes: cluster.nodes,
@@ -194,7 +203,7 @@ export class TestRun {
       connect: cluster.connect,
       keptThreads: options.loadThreads,
     });
-    this.probes = new TestProbes(cluster, this.load, { ...options, abandoned: this.#deadline.waiting });
+    this.probes = new TestProbes(cluster, this.load, { ...this.options, abandoned: this.#deadline.waiting });
     this.#userFaults =
       cluster.controls === null
         ? null
@@ -205,6 +214,8 @@ export class TestRun {
       controls === null
         ? null
         : new Observer(controls, () => this.nowMs(), { onStatus: status => this.#watchNodes(status) });
+    const lift = (of: 'nodes' | 'links') =>
+      of === 'nodes' ? this.#userFaults?.restoreNodes() : this.#userFaults?.restoreLinks();
     this.nemesis =
       controls === null
         ? null
@@ -216,9 +227,23 @@ export class TestRun {
             convergeMs: this.#convergeMs,
             ...(options.faults ?? { kinds: BASIC_FAULT_KINDS }),
             nowMs: () => this.nowMs(),
-            lift: of =>
-              of === 'nodes' ? this.#userFaults?.restoreNodes() : this.#userFaults?.restoreLinks(),
+            lift,
           });
+    if (
+      this.nemesis !== null &&
+      controls !== null &&
+      options.faults?.hasShapes === true &&
+      cluster.nodes.length >= MIN_SHAPE_NODES
+    ) {
+      const witness = this.load.openWitness(text => this.#prove(text));
+      this.nemesis.shapes = new ShapePlayer({
+        controls,
+        witness,
+        lift,
+        seed: options.seed,
+        nowMs: () => this.nowMs(),
+      });
+    }
     this.#deadline.waiting.addEventListener('abort', () => this.load.abandon());
     this.#deadline.working.addEventListener('abort', () => cluster.abandonLease?.());
     if (options.signal.aborted) this.#interrupt();
@@ -232,10 +257,20 @@ export class TestRun {
     else this.#deadline.interrupt();
   };
 
+  /** Fails the test, and ends its load. */
+  #prove(proof: string): void {
+    if (this.#proven.signal.aborted) return;
+    this.#proven.abort(`at ${(this.nowMs() / 1000).toFixed(1)} s, ${proof}`);
+    this.load.stop();
+    this.#deadline.hurry(PATIENCE_AFTER_PROOF_MS);
+  }
+
   #watchNodes(status: ClusterStatus): void {
     this.#bugs.look(status);
     this.#firstStatusAtMs ??= status.atMs;
-    for (const { atMs, node, detail } of status.events) {
+    for (const { atMs, node, detail, text } of status.events) {
+      if (atMs > this.#firstStatusAtMs && showsDamage(detail, this.options.faults?.hasShapes))
+        this.#prove(`node ${node}: ${text}`);
       const isFull =
         (detail?.code === 'crashed' || detail?.code === 'faulty') && detail.isOutOfMemory === true;
       if (isFull && atMs > this.#firstStatusAtMs) this.#outOfMemory ??= `node ${node} ran out of memory`;
@@ -298,6 +333,8 @@ export class TestRun {
   /** Runs many conversations in place of the load. This must be the last phase. */
   async converse(durationMs: number): Promise<void> {
     if (this.load.isStopped) return;
+    // A shape stops the cluster for too long for a conversation.
+    this.nemesis?.shapes?.endAfterFirstRound();
     const fromMs = this.nowMs();
     const isOver = (): boolean => this.load.isStopped || this.nowMs() >= fromMs + durationMs;
     await this.#withProgress('conversations', this.probes.converse(isOver));
@@ -362,7 +399,7 @@ export class TestRun {
       await this.probes.close();
     } finally {
       // All runs of a series share one signal.
-      this.options.signal.removeEventListener('abort', this.#interrupt);
+      this.#givenSignal.removeEventListener('abort', this.#interrupt);
       this.options.stopSignal?.removeEventListener('abort', this.#interrupt);
       this.#deadline.close();
     }
@@ -440,7 +477,8 @@ export class TestRun {
         await nemesis.removeAll();
       });
       await this.#faultCommands;
-      if (await nemesis.converge()) return true;
+      const { signal: proven } = this.#proven;
+      if (proven.aborted || (await unlessAborted(nemesis.converge(), proven)) !== false) return true;
       if (this.#userFaults?.periods.length === known || this.#deadline.waiting.aborted) return false;
     }
   }
@@ -461,7 +499,9 @@ export class TestRun {
       }),
     ]);
     const { measurements } = measured;
-    const reasons = [...this.#expectationsBroken];
+    // What follows a proof, such as a key that cannot be read, says nothing new.
+    const { aborted: isProven, reason: proof } = this.#proven.signal;
+    const reasons = isProven ? [String(proof)] : [...this.#expectationsBroken];
     if (this.#outOfMemory !== null) reasons.push(this.#outOfMemory);
     if (check.verdict === 'not-linearizable')
       reasons.push(
@@ -496,7 +536,7 @@ export class TestRun {
       this.nemesis?.whyNoFault ??
       null;
     const isUndecided = doubt !== null && reasons.length === 0;
-    if (doubt !== null) reasons.push(doubt);
+    if (doubt !== null && !isProven) reasons.push(doubt);
     if (reasons.length > 0 && measurements.toMs < untilMs)
       reasons.push(`the figures cover only the first ${(measurements.toMs / 1000).toFixed(1)} s`);
     return {

@@ -6,6 +6,7 @@
  *
  * @module
  */
+
 import { BUG_CODES } from '../base/text/bug.ts';
 import {
   type ActiveFault,
@@ -18,6 +19,7 @@ import type { ControlAnswer, FaultChange, TestControls } from '../contract/fault
 import type { FaultPeriod } from '../contract/faults/fault-period.ts';
 import { restoreLinks, restoreNodes } from '../contract/faults/restore-faults.ts';
 import { LINK_FAULT_NAMES } from '../contract/link-faults.ts';
+import { CONTRADICTION_CODES } from '../contract/status/damage.ts';
 import type { ClusterEvent, ClusterStatus, NodeStatus } from '../contract/status/status.ts';
 import { commandName, faultNames } from './fault-names.ts';
 import { pause } from './pause.ts';
@@ -294,9 +296,12 @@ export class UserFaults {
   }
 }
 
-/** Nobody has set a fault if a bug or a full heap has ended the node. */
+/** Nobody has set a fault if a bug, a contradiction or a full heap has ended the node. */
 const hasCrashedByItself = ({ hasCrashed, lastErrorCode }: NodeStatus): boolean =>
-  hasCrashed === true && (BUG_CODES.has(lastErrorCode) || lastErrorCode === 'ERR_WORKER_OUT_OF_MEMORY');
+  hasCrashed === true &&
+  (BUG_CODES.has(lastErrorCode) ||
+    CONTRADICTION_CODES.has(lastErrorCode) ||
+    lastErrorCode === 'ERR_WORKER_OUT_OF_MEMORY');
 
 /** Returns the fault that keeps a node from running, with its stamp. */
 function causesOfStop({ node, state, sinceMs, hasCrashed, diskFault, deviceChanges }: NodeStatus): string[] {

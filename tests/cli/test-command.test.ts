@@ -40,6 +40,15 @@ test('a dynamic test passes, and leaves report, summary and a history that check
   assert.is(raftkv('check', join(report, 'history.jsonl')).code, 0);
 });
 
+test('--without breaks a rule, names it, and ends with the verdict', () => {
+  const line =
+    'concurrent-test dynamic --nodes 3 --clients 4 --workload register --seed 1 --without store-vote,fsync';
+  const { code, stdout, stderr } = raftkv(...line.split(' '));
+  assert.is(code, 1, stdout + stderr);
+  assert.match(stdout, 'in memory, without store-vote and fsync');
+  assert.match(stdout, /\nagain with: .*\nFAIL: at [\d.]+ s, node \d.*\n$/);
+});
+
 test('the help of `check` shows a line of a history that `check` accepts', () => {
   const [line = ''] = /\{.*\}/s.exec(raftkv('check', '--help').stdout) ?? [];
   const history = join(folder, 'from-help.jsonl');
@@ -93,6 +102,9 @@ test('what is typed wrong is an invalid operation and starts nothing', async () 
     ['test', 'nonsense'],
     ['test', 'static', '--ratio', '2'],
     ['test', 'static', '--force'],
+    ['test', 'static', '--without', 'nonsense'],
+    ['test', 'static', '--without', 'fsync', '--connect', 'localhost:1'],
+    ['test', 'static', '--without', 'fsync', '--data', join(folder, 'data')],
     ['test', 'static', '--threads', 'one', '--simulated'],
     ['test', 'static', '--threads', 'one', '--connect', 'localhost:1'],
     ['test', 'static', '--workload', 'none'],

@@ -38,7 +38,12 @@ export function withProxiedStore<Result>(
 
 interface VirtualTest
   extends Partial<ExperimentOptions>,
-    Partial<Pick<TestOptions, 'signal' | 'stopSignal' | 'onLoadEnd' | 'timeoutMs' | 'convergeMs'>> {
+    Partial<
+      Pick<
+        TestOptions,
+        'signal' | 'stopSignal' | 'onLoadEnd' | 'timeoutMs' | 'convergeMs' | 'seed' | 'faults'
+      >
+    > {
   readonly experiment?: 'static' | 'dynamic';
   /** Gets the name of each phase when the phase begins. */
   readonly onPhase?: (name: string) => void;

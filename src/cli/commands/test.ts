@@ -25,7 +25,8 @@ import { outputFileOf, reportFolder, writeOutputFile } from '../../base/text/out
 import { shellCommand } from '../../base/text/shell.ts';
 import { THREADS } from '../../cluster/common/threads/threads.ts';
 import { BASIC_FAULT_KINDS, FAULT_KINDS } from '../../contract/faults/fault-kinds.ts';
-import { wholeNumber } from '../../flags/arguments.ts';
+import { RULE_NAMES, type RuleName } from '../../contract/raft-rules.ts';
+import { namesIn, wholeNumber } from '../../flags/arguments.ts';
 import { faultKindsIn } from '../../flags/fault-list.ts';
 import { traceFileOf } from '../../flags/trace-output.ts';
 import {
@@ -125,6 +126,13 @@ const fraction = (text: string): number => {
   return value;
 };
 
+const rulesIn = (text: string, earlier: readonly RuleName[] = []): readonly RuleName[] => {
+  const names = namesIn(text).map(name => RULE_NAMES.find(known => known === name));
+  if (names.length === 0 || names.includes(undefined))
+    throw new InvalidArgumentError(`expected some of ${RULE_NAMES.join(', ')}`);
+  return [...new Set([...earlier, ...(names as RuleName[])])];
+};
+
 const withOptions = (command: Command, kind: TestKind): Command =>
   command
     .option('--config <file>', 'config file of a running cluster (default: start a cluster)')
@@ -203,8 +211,13 @@ const withOptions = (command: Command, kind: TestKind): Command =>
     )
     .option(
       '--faults <kinds>',
-      `in dynamic: all, or a list of ${FAULT_KINDS.join(', ')} (default: all, with overlaps; on a running cluster and in a series: ${BASIC_FAULT_KINDS.join(', ')})`,
+      `in dynamic: all, or a list of ${FAULT_KINDS.join(', ')} (default: all, with overlaps and shapes; on a running cluster and in a series: ${BASIC_FAULT_KINDS.join(', ')})`,
       faultKindsIn,
+    )
+    .option(
+      '--without <rules>',
+      `rules of Raft that the new cluster breaks, to see whether the test notices: ${RULE_NAMES.join(', ')}`,
+      rulesIn,
     )
     .option('--overlap', 'in dynamic: a fault of another kind joins every second fault')
     .option(
@@ -244,9 +257,9 @@ const isSeries = (experiment: Experiment, { vary, repeat, simulated }: TestFlags
 
 /** @throws RefusedOption if an option for new clusters comes with another target */
 const checkNewClusterFlags = (experiment: Experiment, flags: Flags): void => {
-  const own = (['vary', 'repeat', 'simulated', 'matrix', 'clusterConfig', 'threads'] as const).find(
-    name => flags[name] !== undefined,
-  );
+  const own = (
+    ['vary', 'repeat', 'simulated', 'matrix', 'clusterConfig', 'threads', 'without'] as const
+  ).find(name => flags[name] !== undefined);
   const other = (['config', 'connect', 'port', 'target', 'node'] as const).find(
     name => flags[name] !== undefined,
   );
@@ -263,6 +276,13 @@ const run = async (experiment: Experiment, flags: Flags, kind: TestKind): Promis
   checkOwnNodeFlags(flags);
   if (flags.node === undefined) checkFaultFlags(experiment === 'dynamic', flags);
   checkNewClusterFlags(experiment, flags);
+  if (
+    flags.without !== undefined &&
+    (isSeries(experiment, flags) || flags.data !== undefined || flags.threads === 'one')
+  )
+    throw new RefusedOption(
+      '--without needs a single test in memory: use it without a series, --data and --threads one',
+    );
   if (flags.force === true && flags.target === undefined) throw new RefusedOption('--force needs --target');
   if (flags.warmUp !== undefined && (!isSeries(experiment, flags) || flags.simulated === true))
     throw new RefusedOption(
@@ -334,7 +354,7 @@ const testStore = async (
   const target =
     own === undefined
       ? await openTarget(flags, load)
-      : await startUnderFaults(own, startOptionsOf(flags, seed));
+      : await startUnderFaults(own, startOptionsOf(experiment, flags, seed), flags.without);
   const durationMs = 1000 * (flags.seconds ?? kind.seconds);
   const progress = flags.json ? SILENT : progressLine(process.stderr);
   let isStopped = false;
@@ -348,7 +368,7 @@ const testStore = async (
       distribution: flags.keys,
       valueBytes: flags.valueSize,
       faultIntervalMs: flags.faultsEvery,
-      faults: faultMixOf(flags, own === undefined ? 'basic' : 'all'),
+      faults: faultMixOf(flags, own !== undefined && experiment === 'dynamic' ? 'all' : 'basic'),
       signal: interrupts.signal,
       stopSignal: interrupts.stopSignal,
       cleanUp: target.livesOn,
@@ -409,8 +429,14 @@ const experimentOf = async (
   }
 };
 
-const startOptionsOf = ({ trace, data, threads }: TestFlags, seed: number) => ({
+const startOptionsOf = (
+  experiment: ExperimentName,
+  { trace, data, threads, without }: TestFlags,
+  seed: number,
+) => ({
   seed,
+  // In such a cluster, a kill is a power cut.
+  breakable: experiment === 'dynamic' || without !== undefined,
   ...(threads === undefined ? {} : { threads }),
   ...(trace === undefined ? {} : { traceFile: trace }),
   ...(data === undefined ? {} : { dataDirectory: data }),

@@ -48,6 +48,7 @@ import {
 import type { Roster } from './roster.ts';
 import { RuleBoard } from './rule-board.ts';
 import type { RuntimeSpec, UnresolvedPop } from './runtime-protocol.ts';
+import { SafetyWatch } from './safety-watch.ts';
 import { startNodes } from './start-nodes.ts';
 import { TimeControl } from './time-control.ts';
 
@@ -85,6 +86,7 @@ export class ClusterRuntime {
   /** Called when the state or the role of a node, the leader, the membership or the speed has changed, until the cluster stops. */
   onChange: (() => void) | null = null;
   #changeMark = '';
+  readonly #safety = new SafetyWatch((node, detail) => this.board.event(node, detail));
   readonly #logTimes = new LogTimes();
   /** Membership changes run one after the other. */
   #membership: Promise<unknown> = Promise.resolve();
@@ -224,7 +226,10 @@ export class ClusterRuntime {
       api: { execute, status: () => this.status() },
       addresses: () => this.view.addresses(),
       onSignal: (node, signal) => this.#onSignal(node, signal),
-      onExit: node => this.narrator?.elections.nodeEnded(node),
+      onExit: node => {
+        this.#safety.ended(node);
+        this.narrator?.elections.nodeEnded(node);
+      },
     });
   }
 
@@ -531,6 +536,8 @@ export class ClusterRuntime {
         this.#logTimes.add(node, signal.report.raft, this.#time.wallMs());
         if (addressMarkOf(signal.report) !== before) this.spreadAddresses();
         this.disks.reported(node, signal.report);
+        if (signal.report.raft !== null)
+          this.#safety.reported(node, signal.report.raft, this.#keepsVotes(node));
         this.onReport(node, signal.report);
         this.#noticeChange();
         this.view.countRouted();
@@ -538,6 +545,8 @@ export class ClusterRuntime {
       }
       case 'event':
         this.board.event(node, signal.detail);
+        if (signal.detail.code === 'vote' && this.#keepsVotes(signal.detail.voter))
+          this.#safety.voted(signal.detail.voter, { term: signal.detail.term, candidate: node });
         return;
       case 'raft':
         this.narrator?.report(node, signal.report, signal.atMs, signal.log);
@@ -557,6 +566,17 @@ export class ClusterRuntime {
       default:
         throw new TypeError(`unexpected signal ${JSON.stringify(signal satisfies never)}`);
     }
+  }
+
+  /** A vote names only its node, so it may come from an earlier incarnation. A node with refused files is known to have lost its votes. */
+  #keepsVotes(node: number): boolean {
+    const { roster } = this;
+    return (
+      roster.has(node) &&
+      roster.isLocal(node) &&
+      roster.get(node).record.incarnation === 0 &&
+      !this.disks.isRefused(node)
+    );
   }
 
   #onListening(node: number, port: number): void {

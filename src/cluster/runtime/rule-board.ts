@@ -7,7 +7,7 @@ import type { BrokenRules, RuleName } from '../../contract/raft-rules.ts';
 import { causeOfDamage, RULE_NAMES } from '../../contract/raft-rules.ts';
 import { ControlError } from '../common/rpc/control-error.ts';
 import { asControlError } from '../common/rpc/control-failure.ts';
-import { needsRebuild } from '../data/node-start.ts';
+import { findingOf } from '../supervisor/lifecycle-detail.ts';
 import type { RunningNode } from '../supervisor/running-node.ts';
 import type { Supervisor } from '../supervisor/supervisor.ts';
 import type { OtherHosts } from './placement.ts';
@@ -21,12 +21,6 @@ interface Cluster {
   readonly others: OtherHosts | null;
 }
 
-/** The errors with which a node finds a contradiction in its state. */
-const CONTRADICTIONS: ReadonlySet<string | null> = new Set([
-  'invariant-violated',
-  'core-failed',
-  'history-differs',
-]);
 /** The only rules whose damage shows without a second node. */
 const OF_ONE_NODE: readonly RuleName[] = ['fsync', 'sync-directory'];
 const WHERE = '`raftkv run SCRIPT` and `raftkv-tui` without `--data` start a cluster that can';
@@ -65,7 +59,7 @@ export class RuleBoard {
   /** Adds the rules that were off to an error that they can cause. */
   explain(error: string, code: string | null): string {
     const cause = causeOfDamage(this.#broken);
-    const isConsequence = cause !== null && (CONTRADICTIONS.has(code) || needsRebuild(code));
+    const isConsequence = cause !== null && findingOf(code) !== null;
     return isConsequence ? `${error} (a consequence of ${cause})` : error;
   }
 

@@ -47,8 +47,26 @@ const ALIASES: ReadonlyMap<string, RandomFaultKind> = new Map([
 export const faultKindNamed = (name: string): RandomFaultKind | undefined =>
   FAULT_KINDS.find(kind => kind === name) ?? ALIASES.get(name);
 
+/** The faults of several steps that only `dynamic` injects, each with the colour of its period. */
+const SHAPE_COLOURS = {
+  'rival-candidates': 'partition',
+  'power-cut-in-election': 'kill',
+  'stale-candidate': 'partition',
+  'leader-in-minority': 'partition',
+  'sleeping-leader': 'pause',
+  'unannounced-commit': 'delay',
+  'old-backlog': 'delay',
+  'late-messages': 'delay',
+  'power-cut': 'kill',
+} as const;
+
+export type ShapeName = keyof typeof SHAPE_COLOURS;
+
+export const SHAPE_NAMES = Object.keys(SHAPE_COLOURS) as readonly ShapeName[];
+
 /** Returns the name of the colour for the kind of a period. */
 export function colourOf(periodKind: string): string {
+  if (Object.hasOwn(SHAPE_COLOURS, periodKind)) return SHAPE_COLOURS[periodKind as ShapeName];
   const kind = faultKindNamed(periodKind);
   return kind === undefined ? periodKind : FAULT_TABLE[kind].shownAs;
 }

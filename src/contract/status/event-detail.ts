@@ -57,16 +57,46 @@ export interface LossDetail {
   readonly others: number;
 }
 
+/** A state that the rules of Raft exclude. `other` is the node whose report contradicts that of the event's node. */
+export type SafetyDetail =
+  | { readonly code: 'two-leaders'; readonly term: number; readonly other: number }
+  | { readonly code: 'two-votes'; readonly term: number; readonly candidates: readonly [number, number] }
+  | { readonly code: 'vote-forgotten'; readonly term: number; readonly candidate: number }
+  | {
+      readonly code: 'leader-lacks-commit';
+      readonly term: number;
+      readonly index: number;
+      readonly other: number;
+    }
+  | { readonly code: 'old-entry-committed'; readonly term: number; readonly index: number }
+  /** The terms are those of the two entries. */
+  | {
+      readonly code: 'commits-differ';
+      readonly index: number;
+      readonly term: number;
+      readonly other: number;
+      readonly otherTerm: number;
+    };
+
+/** Why a node has ended itself: its state contradicts itself or the leader, or its files lack what they must have. */
+export type NodeFinding = 'contradiction' | 'bad-files';
+
 type NodeDetail =
   /** `left`: the node has noticed its own removal. */
   | { readonly code: 'started' | 'killed' | 'paused' | 'resumed' | 'stopped' | 'removed' | 'left' }
   /** `error` is null in a recording that does not say why the node ended. */
-  | { readonly code: 'crashed'; readonly error: string | null; readonly isOutOfMemory?: true }
+  | {
+      readonly code: 'crashed';
+      readonly error: string | null;
+      readonly isOutOfMemory?: true;
+      readonly finding?: NodeFinding;
+    }
   | {
       readonly code: 'faulty';
       readonly error: string;
       readonly mayBeEntry: boolean;
       readonly isOutOfMemory?: true;
+      readonly finding?: NodeFinding;
     }
   /** `keepsFiles`: the old files were moved aside. */
   | { readonly code: 'rebuilding'; readonly node: number; readonly keepsFiles: boolean }
@@ -145,6 +175,7 @@ export type EventDetail =
   | CommandDetail
   | LossDetail
   | NodeDetail
+  | SafetyDetail
   | MessageDetail
   | ClusterDetail
   | LabDetail

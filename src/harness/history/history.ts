@@ -51,6 +51,7 @@ export const CLIENT_STEP = 1_000_000;
 
 /** The writer of the markers takes no number from the load's clients, because their numbers decide their nodes and their calls. */
 export const MARKER_CLIENT = CLIENT_STEP - 1;
+export const WITNESS_CLIENT = CLIENT_STEP - 2;
 
 /** Returns the name of the client for messages. */
 export const clientText = ({ client, clientName }: Operation): string =>

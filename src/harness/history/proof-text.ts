@@ -3,11 +3,16 @@
  *
  * @module
  */
-import { CLIENT_STEP, MARKER_CLIENT, type Operation } from './history.ts';
+import { CLIENT_STEP, MARKER_CLIENT, type Operation, WITNESS_CLIENT } from './history.ts';
+
+const NAMES: ReadonlyMap<number, string> = new Map([
+  [MARKER_CLIENT, 'marker'],
+  [WITNESS_CLIENT, 'witness'],
+]);
 
 /** After an unknown outcome, a client continues under a higher number in the history. A page shows the number that it began with. */
 export const firstNumberOf = (client: number): string =>
-  client % CLIENT_STEP === MARKER_CLIENT ? 'marker' : String(client % CLIENT_STEP);
+  NAMES.get(client % CLIENT_STEP) ?? String(client % CLIENT_STEP);
 
 export const withFirstNumbers = (
   text: string,

@@ -44,7 +44,7 @@ const FIELDS: { readonly [Code in EventCode]?: Record<Exclude<keyof DetailOf<Cod
   stopped: {},
   removed: {},
   left: {},
-  crashed: { error: textOrNull, isOutOfMemory: optional(flag) },
+  crashed: { error: textOrNull, isOutOfMemory: optional(flag), finding: optional(word) },
   'random-fault': { message: text, startedAtMs: optional(number), held: optional(Array.isArray) },
   'message-lost': {
     message: word,

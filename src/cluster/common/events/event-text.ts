@@ -89,6 +89,29 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
     ({ voters, outgoing, learners, formerCount }) =>
       `voters ${voters.join(' ')}${listed('before', outgoing)}${listed('learners', learners)}${majorityChange(formerCount, voters.length)}`,
   ],
+  'two-leaders': ['alarm', ({ term, other }) => `is a second leader in term ${term}, beside n${other}`],
+  'two-votes': [
+    'alarm',
+    ({ term, candidates: [one, other] }) => `has voted twice in term ${term}, for n${one} and n${other}`,
+  ],
+  'vote-forgotten': [
+    'alarm',
+    ({ term, candidate }) => `has restarted without its vote for n${candidate} in term ${term}`,
+  ],
+  'leader-lacks-commit': [
+    'alarm',
+    ({ term, index, other }) => `leads in term ${term} without entry ${index}, which n${other} has committed`,
+  ],
+  'old-entry-committed': [
+    'alarm',
+    ({ term, index }) =>
+      `has committed entry ${index} of an earlier term, without an entry of its own term ${term}`,
+  ],
+  'commits-differ': [
+    'alarm',
+    ({ index, term, other, otherTerm }) =>
+      `has committed entry ${index} of term ${term}, and n${other} another entry ${index}, of term ${otherTerm}`,
+  ],
   'data-damaged': [
     'alarm',
     ({ index }) =>

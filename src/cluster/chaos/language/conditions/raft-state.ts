@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { reportedTerm } from '../../../../contract/status/reported-term.ts';
 import type { RaftStatus } from '../../../../contract/status/status.ts';
 import type { ArgumentReader } from '../argument-reader.ts';
 import type { ExecutionContext } from '../execution/execution-context.ts';
@@ -37,13 +38,6 @@ function checkVote({ node: pick, votedFor, negated }: Of<'vote'>, context: Execu
   return { holds: (raft.vote === wanted) !== negated, seen };
 }
 
-/** Returns undefined for an entry that is too old for the report. */
-function termAt({ lastIndex, tailTerms, olderTerms = [] }: RaftStatus, index: number): number | undefined {
-  if (index > lastIndex - tailTerms.length) return tailTerms.at(index - lastIndex - 1);
-  const start = olderTerms.findLastIndex((first, at) => at % 2 === 0 && first <= index);
-  return start === -1 ? undefined : olderTerms[start + 1];
-}
-
 function logText({ firstIndex, lastIndex, tailTerms }: RaftStatus): string {
   if (tailTerms.length === lastIndex) return tailTerms.join(' ') || 'empty';
   if (lastIndex < firstIndex) return `empty after the snapshot of entry ${lastIndex}`;
@@ -59,7 +53,7 @@ function checkLog({ node: pick, terms, negated }: Of<'log'>, context: ExecutionC
   const seen = `log of ${node} is ${logText(raft)}`;
   if (raft.lastIndex - raft.firstIndex + 1 !== terms.length) return { holds: negated, seen };
   const matches = terms.map((term, at) => {
-    const actual = termAt(raft, raft.firstIndex + at);
+    const actual = reportedTerm(raft, raft.firstIndex + at);
     return actual === undefined ? null : actual === numberOf(term, context);
   });
   if (matches.includes(false)) return { holds: negated, seen };
