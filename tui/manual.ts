@@ -257,7 +257,7 @@ Type \`:test static --seconds 10\`, and kill a node while the test runs. A windo
 
 ### The built-in load
 
-By default, a light background load reads and writes one key in database 15. A checker tests whether this load and your commands are linearizable. If a reply is wrong, the view freezes and shows the operations that prove the error.
+By default, a light background load reads and writes one key in database 15. A checker tests whether this load and your commands are linearizable. If a reply is wrong, the view freezes and shows the operations that prove the error, preferably your own. The check then goes on. After [\`rule NAME off\`](chaos.md#turn-a-rule-off), the header names the rule, and \`F\` starts a fresh cluster.
 
 \`--idle\` turns this load off. So do \`--data\`, \`--connect\`, \`--readonly\`, \`--trace\`, \`--exec\`, \`--script\`, \`--node\` and \`--no-gateway\`. On any cluster, \`:load 200\` starts 200 operations a second, with the same checker. That load uses temporary keys that begin with \`~live:\`.
 
@@ -310,7 +310,7 @@ The past reaches ten minutes back. It has the stages of each replay, and the fir
 ## Share a recording
 
 - \`:export FILE\` writes the session so far [as a script that tests its replies](chaos.md#record-a-session).
-- \`W\` writes one HTML page that plays the cluster's last ten minutes. With \`--replay\`, it plays the trace. The page works offline, and shows the replies to your commands.
+- \`W\` writes one HTML page that plays the cluster's last ten minutes. With \`--replay\`, it plays the trace. The page works offline, and shows your replies and every admin's commands.
 - \`raftkv replay TRACE --html FILE\` makes the same page from a trace, with every message and vote.
 - \`raftkv run SCRIPT --html FILE\` makes the page of a script, with [its captions](#write-a-lesson). On the page of a lesson, → plays up to the next caption, and Shift+→ goes to the next event. The address identifies the step.
 - \`--cast FILE\` records the terminal for asciinema.
@@ -347,6 +347,7 @@ ${panelTable()}
 | Nodes | \`★\` \`●\` \`◐\` \`◌\` | leader, follower, candidate, [pre-candidate](glossary.md#raft) |
 | Nodes | \`‖\` \`✖\` \`!\` | paused, down, and kept down because of repeated crashes or a bad disk |
 | Nodes | \`learner\` | The node is new or being rebuilt, and has no vote yet. |
+| Nodes, Log | \`diverged\`, \`!\` | The node has committed an entry that contradicts the leader's log, and can never catch up. |
 | Nodes | \`loading\`, \`draining\`, \`differs\` | The node is catching up after its start, is about to stop, or has data that is known to be wrong. |
 | Nodes | \`•\` \`∘\` | Traffic between two nodes: \`•\` stands for all requests, and \`∘\` for all replies. |
 | Nodes | \`match\`, \`next\` | The leader's matchIndex and nextIndex for the node. |

@@ -53,6 +53,7 @@ const TERMS: readonly (readonly [RegExp, string])[] = [
   [/snapshot/, 'a snapshot: a copy'],
   [/quorum/, 'a majority (a quorum)'],
   [/\bcalls?\b/, 'A call is one put or get'],
+  [/fsync/, 'fsync: a request that forces'],
   [/linearizable/, 'linearizable if a single server'],
 ];
 

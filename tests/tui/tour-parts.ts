@@ -204,7 +204,7 @@ export interface Part {
 export async function playParts(parts: readonly Part[]): Promise<readonly string[]> {
   const results: { said: readonly string[]; sources: readonly string[] }[] = [];
   for (const { nodes, removed = [], scenes: names } of parts) {
-    await withVirtualCluster({ nodes, config: SLOW_ELECTIONS }, async cluster => {
+    await withVirtualCluster({ nodes, config: SLOW_ELECTIONS, breakable: true }, async cluster => {
       for (const node of removed) await cluster.execute(`remove ${node}`);
       // This simulates a setting that a user has tried before the tour.
       await cluster.execute('clock 0 +10s 2');

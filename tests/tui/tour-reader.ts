@@ -39,7 +39,7 @@ export async function withScene<Result>(
   read: (screen: LiveScreen, cluster: Cluster) => Promise<Result>,
 ): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-tour-'));
-  return withVirtualCluster({ nodes: 5, config: SLOW_ELECTIONS }, async cluster => {
+  return withVirtualCluster({ nodes: 5, config: SLOW_ELECTIONS, breakable: true }, async cluster => {
     const screen = new LiveScreen(cluster, 80, 24, join(folder, 'captions'));
     try {
       for (const line of lines) {

@@ -59,7 +59,7 @@ visit('a-student', size => {
   const student = new User(size, { welcome: true });
   assert.match(student.screen(), 'New here? T starts the tour');
   student.press('T');
-  assert.match(student.screen(), '▶ The tour: all 11 scenes');
+  assert.match(student.screen(), '▶ The tour: all 12 scenes');
   student.press('enter');
   assert.equal(student.effects(), [{ kind: 'local', command: { kind: 'tour', scene: null } }]);
   student.during({ tour: TOUR }).press('right', 'escape');

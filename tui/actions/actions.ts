@@ -234,6 +234,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   transfer: onNode(node => `transfer ${node}`),
   snapshot: onNode(node => `snapshot ${node}`),
   'kill-leader': killLeader,
+  fresh: state => withEffect(state, { kind: 'fresh' }),
   heal,
   'loss-more': changeLoss(drop => drop + 0.1),
   'loss-less': changeLoss(drop => drop - 0.1),

@@ -29,5 +29,5 @@ export interface GuestOptions {
 
 export async function startGuest({ config = SLOW_ELECTIONS, ...options }: GuestOptions): Promise<Cluster> {
   const { startCluster } = await import('../../src/index.ts');
-  return startCluster({ ...options, config });
+  return startCluster({ ...options, config, breakable: true });
 }

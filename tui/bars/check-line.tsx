@@ -10,6 +10,7 @@ import { useAppState, useTheme } from '../hooks/use-app-state.ts';
 import { Spans } from '../ink-workarounds/spans.tsx';
 import { hasLinkFault } from '../layout/screen-layout.ts';
 import { type Row, rowWidth, span } from '../pictures/rows.ts';
+import { mayStartAfresh } from '../state/fresh-start.ts';
 import type { State } from '../state/state.ts';
 
 /** Cells before the line within the welcome text, and between its two parts. */
@@ -59,10 +60,14 @@ export function CheckLine() {
   const { check, leadersKilled, columns } = state;
   if (check === null) return null;
   if (check.verdict === 'not-linearizable') {
+    const { violations = 1, checked, proof } = check;
+    const wrong = violations === 1 ? 'WRONG REPLY after' : `${violations} WRONG REPLIES in`;
     return (
       <Line>
-        <Styled as="bad" inverse>{` WRONG REPLY after ${count(check.checked, 'operation')} `}</Styled>
-        {` ${check.proof[0] ?? ''}`}
+        <Styled as="bad" inverse>{` ${wrong} ${count(checked, 'operation')} `}</Styled>
+        {mayStartAfresh(state) && <Styled as="key">{' F'}</Styled>}
+        {mayStartAfresh(state) && ' fresh cluster '}
+        {` ${proof[0] ?? ''}`}
       </Line>
     );
   }

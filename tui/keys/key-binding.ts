@@ -40,6 +40,7 @@ export type ActionName =
   | 'snapshot'
   | 'kill-leader'
   | 'heal'
+  | 'fresh'
   | 'loss-more'
   | 'loss-less'
   | 'loss-type'

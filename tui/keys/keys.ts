@@ -7,6 +7,7 @@
 
 import { isLookingBack, isRecorded } from '../state/cursor.ts';
 import { willStandStill } from '../state/expected-speed.ts';
+import { mayStartAfresh } from '../state/fresh-start.ts';
 import { isGuided } from '../state/guided.ts';
 import type { PanelId } from '../state/state.ts';
 import { ACTIVITY_KEYS } from './activity-keys.ts';
@@ -194,6 +195,13 @@ export const KEYS: readonly KeyBinding[] = [
   ...TIME_KEYS,
   { keys: ['V'], scopes: ['panels'], action: 'view', summary: 'switch between the overview and the tables' },
   { keys: ['K'], scopes: ['panels'], action: 'kill-leader', summary: 'kill the leader' },
+  {
+    keys: ['F'],
+    scopes: ['panels', 'overlay'],
+    when: mayStartAfresh,
+    action: 'fresh',
+    summary: 'after a rule was off: start a fresh cluster',
+  },
   { keys: ['C'], scopes: ['panels'], action: 'cancel', summary: 'cancel the newest job, such as a test' },
   { keys: ['H'], scopes: ['panels'], action: 'heal', summary: 'heal all links', footer: 'heal' },
   {

@@ -10,7 +10,7 @@ import type { ClusterStatus, NodeStatus, RaftStatus } from '../../src/contract/s
 import { votesOf } from '../../src/explain/texts/voting.ts';
 import type { VisiblePart } from '../../src/explain/view/activity-views.ts';
 import { nodeFaults } from '../../src/explain/view/faults.ts';
-import { distanceOf } from '../../src/explain/view/log-terms.ts';
+import { DIVERGED_MARK, distanceOf, hasDiverged } from '../../src/explain/view/log-terms.ts';
 import { isForeign, userKeys } from '../../src/explain/view/status-facts.ts';
 import { snapshotShare, timerLeft } from '../pictures/node-look.ts';
 import { bar } from '../pictures/sparkline.ts';
@@ -66,6 +66,7 @@ function progressNumber(pick: 'match' | 'next') {
 function lag({ node, raft, status, glyphs }: Source): Cell {
   const leader = status.leader === null ? undefined : status.nodes[status.leader];
   if (raft === null || leader?.raft == null || leader.node === node.node) return { text: '-', style: 'dim' };
+  if (hasDiverged(node, status)) return { text: DIVERGED_MARK, style: 'bad' };
   if (node.lag?.snapshot !== undefined) return { text: snapshotShare(node.lag.snapshot), style: 'warning' };
   const { behind = 0, wrong = 0 } = distanceOf(node, status) ?? {};
   if (behind === 0) return { text: '0', style: 'dim' };

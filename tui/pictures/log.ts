@@ -11,6 +11,7 @@ import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status
 import { type LogColumn, logColumns } from '../../src/explain/view/log-columns.ts';
 import {
   contradicts,
+  DIVERGED_MARK,
   distanceOf,
   distanceText,
   outlineOf,
@@ -272,7 +273,7 @@ export class LogPicture {
     const digit = String(term % 10);
     if (isSelected)
       return isSceneCursor && index <= raft.commit ? span(digit, 'focus') : inverse(digit, 'focus');
-    if (this.#isWrong(node, index)) return inverse(digit, 'bad');
+    if (this.#isWrong(node, index)) return inverse(index <= raft.commit ? DIVERGED_MARK : digit, 'bad');
     const style = node.state === 'up' ? (TERM_STYLES[term % TERM_STYLES.length] ?? 'plain') : 'dim';
     return { text: digit, style, inverse: index > raft.commit && theme.level > 0 };
   }

@@ -10,7 +10,13 @@ import { fit } from '../../src/base/display/text.ts';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.ts';
 import type { VisiblePart } from '../../src/explain/view/activity-views.ts';
 import { nodeFaults } from '../../src/explain/view/faults.ts';
-import { distanceOf, distanceText } from '../../src/explain/view/log-terms.ts';
+import {
+  DIVERGED,
+  DIVERGED_MARK,
+  distanceOf,
+  distanceText,
+  hasDiverged,
+} from '../../src/explain/view/log-terms.ts';
 import type { Size } from '../layout/frame-size.ts';
 import { isRecorded } from '../state/cursor.ts';
 import { followedCopies, steppedRecord } from '../state/following.ts';
@@ -63,6 +69,9 @@ export function valueSpan({ state, theme }: View, node: number, width: number): 
   const text = quote + valueText(value) + quote;
   const styles = { same: 'good', differs: 'warning', unknown: 'dim' } as const;
   if (standing !== 'differs') return span(fit(text, width - 1).trimEnd(), styles[standing]);
+  const own = state.status?.nodes[node];
+  if (own !== undefined && state.status !== null && hasDiverged(own, state.status))
+    return span(fit(theme.glyphs.differs + text, width).trimEnd(), 'bad');
   // The mark must not cut off a value that fits without it.
   const mark = textWidth(`old ${text}`) < width ? 'old ' : theme.glyphs.differs;
   return span(fit(mark + text, width).trimEnd(), styles[standing]);
@@ -94,6 +103,7 @@ function timerSpan({ state, theme }: View, node: NodeStatus, width: number): Spa
 function conditionSpan(view: View, node: NodeStatus, status: ClusterStatus, width: number): Span | null {
   const { state } = view;
   if (state.phase.kind === 'silent') return span('');
+  if (hasDiverged(node, status)) return span(DIVERGED, 'bad');
   const [fault] = nodeFaults(node);
   if (fault !== undefined) return span(fault, 'bad');
   const followed = steppedRecord(state)?.subject.kind;
@@ -109,6 +119,7 @@ function lagTexts(
   status: ClusterStatus,
   width: number,
 ): readonly string[] {
+  if (hasDiverged(node, status)) return [DIVERGED, DIVERGED_MARK];
   const snapshot = node.lag?.snapshot;
   if (snapshot !== undefined) {
     const share = snapshotShare(snapshot);
@@ -175,7 +186,7 @@ export function labelRows(
     shortLag !== undefined && shortLag.length <= room && !details.some(({ text }) => text === lagWords);
   const hasRole = isTall || (value !== null && !isPlain && look.word.length < room);
   const beside = needsLag
-    ? span(shortLag, 'warning')
+    ? span(shortLag, shortLag === DIVERGED_MARK ? 'bad' : 'warning')
     : ((isTall ? null : termIn(room)) ?? (hasRole ? role : value === null ? null : timerIn(room)));
   const title = [
     span(state.node === node.node ? theme.glyphs.selected : '', 'focus'),

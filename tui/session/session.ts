@@ -75,7 +75,9 @@ export class UiSession {
   #app: MountedApp | null = null;
   /** Commands that were entered before the cluster was up. */
   readonly #early: LocalCommand[] = [];
-  readonly #past = new LivePast(sessionEvent => this.#happen(sessionEvent, 'input'));
+  #past = this.#newPast();
+  /** The script of the command line runs only on the first cluster. */
+  #isFirstCluster = true;
   readonly #commands = new RunningCommands({
     opening: () => (this.#isEnding ? null : this.#shownCluster()),
     report: report => (report.kind === 'answer' ? this.#answered(report) : this.#happen(report, 'status')),
@@ -234,7 +236,8 @@ export class UiSession {
     const { settings, language, script, scriptName } = this.#options;
     for (const line of settings.start)
       this.#apply(runLine(this.#store.state, line, { language, nowMs: Date.now() }, true), 'input');
-    if (script !== null) void activities.runScript(scriptName, script, this.#store.state.facts.isAttached);
+    if (script !== null && this.#isFirstCluster)
+      void activities.runScript(scriptName, script, this.#store.state.facts.isAttached);
     activities.load.prove();
   }
 
@@ -290,6 +293,33 @@ export class UiSession {
     const facts = { ...state.facts, store, nodes, isAttached: true };
     this.#store.set({ ...state, facts, phase: { kind: 'starting' } }, 'input');
     this.#start(source);
+  }
+
+  /** Stops the own cluster, forgets what the screen knows about it, and starts another one. */
+  async #startAfresh(): Promise<void> {
+    const live = this.#live;
+    if (live === null) return;
+    this.#live = null;
+    this.#isFirstCluster = false;
+    this.#happen({ kind: 'present' }, 'input');
+    this.#happen({ kind: 'phase', phase: { kind: 'stopping' } }, 'input');
+    for (const { id } of this.#store.state.jobs) this.#commands.cancel(id);
+    await this.#commands.stop();
+    await live.stop();
+    await this.#cluster?.stop();
+    if (this.#isEnding) return;
+    this.#past.stop();
+    this.#past = this.#newPast();
+    const { state } = this.#store;
+    const fresh = initialState({ ...state, facts: this.#options.facts, history: [] });
+    // Late replies of the old cluster must not meet the ids of new commands.
+    const events = { ...fresh.events, nextId: state.events.nextId };
+    this.#store.set({ ...fresh, events, history: state.history }, 'input');
+    this.#start(this.#options.source);
+  }
+
+  #newPast(): LivePast {
+    return new LivePast(sessionEvent => this.#happen(sessionEvent, 'input'));
   }
 
   #crash(error: unknown): void {
@@ -355,6 +385,9 @@ export class UiSession {
         break;
       case 'connect':
         this.#connect(effect.address);
+        break;
+      case 'fresh':
+        this.#startAfresh().catch(error => this.#crash(error));
         break;
       case 'suspend':
         this.#terminal.suspend();

@@ -6,6 +6,7 @@
 
 import { count, duration } from '../../src/base/display/format.ts';
 import { printable, wrap } from '../../src/base/display/text.ts';
+import { brokenRulesText } from '../../src/contract/raft-rules.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import { activeFaults } from '../../src/explain/view/faults.ts';
 import { leadersTerm } from '../../src/explain/view/status-facts.ts';
@@ -46,6 +47,7 @@ export function summaryOf(state: State, ranMs: number): readonly string[] {
     `  term ${leadersTerm(status)}, ${leader}, ${entries} committed, ${count(crashes, 'restart')} of nodes`,
     `  ${count(commands.length, 'command')} from here, ${failed} failed${unanswered === 0 ? '' : `, ${unanswered} without a certain reply`}`,
     ...(facts.isAttached ? remainingFaults(status, state.columns) : []),
+    ...(status.rules === undefined ? [] : [`  ${brokenRulesText(status.rules)}`]),
     ...scriptFailure(state),
   ];
 }

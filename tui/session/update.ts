@@ -10,6 +10,7 @@ import { count, latency } from '../../src/base/display/format.ts';
 import { printable } from '../../src/base/display/text.ts';
 import { replyHeading } from '../../src/cluster/chaos/open-calls.ts';
 import type { CommandResult } from '../../src/cluster/control/handle.ts';
+import { brokenRulesText } from '../../src/contract/raft-rules.ts';
 import type { ClusterStatus } from '../../src/contract/status/status.ts';
 import { replyOnScreen } from '../../src/explain/texts/reply-on-screen.ts';
 import type { LiveView, TourView } from '../../src/explain/view/activity-views.ts';
@@ -382,8 +383,21 @@ function takeFollowing(state: State, following: State['following']): State {
 /** A violation freezes the view, and shows its proof. */
 function takeViolation(state: State, check: LiveView): Transition {
   const title = `Not linearizable: seen after ${count(check.checked, 'operation')}; the view is frozen`;
-  const mode = { kind: 'text', title, lines: check.proof, scroll: 0, fromPrompt: false } as const;
-  return withEffect({ ...showPresent(state), check, mode }, { kind: 'replay', move: 'freeze' });
+  const present = showPresent(state);
+  const rules = present.status?.rules;
+  const lines =
+    rules === undefined
+      ? check.proof
+      : [brokenRulesText(rules), '', ...check.proof, '', 'F starts a fresh cluster.'];
+  const mode = { kind: 'text', title, lines, scroll: 0, fromPrompt: false } as const;
+  const shownProof = check.userProofs ?? 0;
+  return withEffect({ ...present, check, mode, shownProof }, { kind: 'replay', move: 'freeze' });
+}
+
+/** Each proof about a key of the user opens. Of the load's proofs only the first does, and it waits while the user types. */
+function opensProof({ shownProof, mode, word }: State, { verdict, userProofs = 0 }: LiveView): boolean {
+  if (verdict !== 'not-linearizable') return false;
+  return userProofs > (shownProof ?? 0) || (shownProof === null && mode.kind !== 'prompt' && word === null);
 }
 
 function takeActivity(state: State, changed: Partial<Activities>): State {
@@ -431,8 +445,9 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
 
 function takeEvent(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {
   const check = sessionEvent.kind === 'activity' ? sessionEvent.changed.check : null;
-  if (check?.verdict === 'not-linearizable' && state.check?.verdict !== check.verdict)
-    return takeViolation(state, check);
+  if (check != null && opensProof(state, check)) return takeViolation(state, check);
+  if (check?.verdict === 'linearizable' && state.shownProof !== null)
+    return takeEvent({ ...state, shownProof: null }, sessionEvent, language);
   if (state.present !== null && OF_THE_CLUSTER.has(sessionEvent.kind)) {
     return inPresent(state, present => takeEvent(present, sessionEvent, language));
   }

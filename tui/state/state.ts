@@ -358,6 +358,8 @@ export interface State extends Picture, Activities {
   readonly word: TypedWord | null;
   /** Whether nobody uses the screen, so that it saves processor time. */
   readonly isResting: boolean;
+  /** The `userProofs` of the live check when its proof last opened; null: none has opened. */
+  readonly shownProof: number | null;
   /** Steps whose keys were pressed before the previous step had finished, oldest first. */
   readonly waitingSteps: readonly StepKind[];
   readonly toast: Toast | null;
@@ -449,6 +451,7 @@ export function initialState({
     zeroKeyMs: null,
     word: null,
     isResting: false,
+    shownProof: null,
     waitingSteps: [],
     toast: null,
     jobs: [],

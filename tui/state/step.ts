@@ -20,6 +20,8 @@ export type Effect =
   | { readonly kind: 'quit' }
   /** Show the cluster at this address instead of starting one. */
   | { readonly kind: 'connect'; readonly address: string }
+  /** Replace the own cluster with a new one. */
+  | { readonly kind: 'fresh' }
   | { readonly kind: 'suspend' }
   | { readonly kind: 'repaint' }
   | { readonly kind: 'screenshot' }

@@ -6,6 +6,7 @@
 import { ELECTION } from './election.ts';
 import { LONGEST_LOG } from './longest-log.ts';
 import { MINORITY_LEADER } from './minority-leader.ts';
+import { NO_FSYNC } from './no-fsync.ts';
 import { NOT_EVERYWHERE } from './not-everywhere.ts';
 import { OLD_TERM } from './old-term.ts';
 import { OWN_MEMORY } from './own-memory.ts';
@@ -28,6 +29,7 @@ export const SCENES: readonly Scene[] = [
   TIMEOUT,
   OWN_MEMORY,
   STALE_READ,
+  NO_FSYNC,
 ];
 
 export const SCENE_NAMES: readonly string[] = SCENES.map(scene => scene.name);

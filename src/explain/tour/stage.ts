@@ -63,6 +63,8 @@ export interface Scene {
   readonly visible?: readonly VisiblePart[];
   /** The key whose value on each node the scene shows. */
   readonly key?: string;
+  /** Set if a kill must lose all that was not synced. A simulated disk may otherwise keep a part. */
+  readonly losesUnsynced?: true;
   /** Result at the end of the scene. */
   readonly end: string;
   /** Returns the steps for one run of the scene. The steps share their variables. */
@@ -210,10 +212,10 @@ export class Stage {
     }
   }
 
-  /** Repairs the cluster: all nodes run, disks and clocks are correct, all links are perfect, and all logs are equal, also after `lines`. */
+  /** Repairs the cluster: all nodes run and keep the rules, disks and clocks are correct, all links are perfect, and all logs are equal, also after `lines`. */
   async restore(...lines: readonly string[]): Promise<void> {
-    const { nodes } = await this.status();
-    await this.run('heal', ...nodes.flatMap(healLines));
+    const { nodes, rules } = await this.status();
+    await this.run('heal', ...(rules?.off ?? []).map(name => `rule ${name} on`), ...nodes.flatMap(healLines));
     await this.settle();
     if (lines.length === 0) return;
     await this.run(...lines);

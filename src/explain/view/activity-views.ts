@@ -154,6 +154,10 @@ export interface LiveReport {
   readonly verdict: 'linearizable' | 'not-linearizable';
   /** Explanation of a violation, line by line: the key, the operations, and why they contradict each other. */
   readonly proof: readonly string[];
+  /** Number of violations, because the check goes on after the first. Absent until then. */
+  readonly violations?: number;
+  /** Number of those on keys of the user. */
+  readonly userProofs?: number;
 }
 
 export const NOTHING_CHECKED: LiveReport = {

@@ -75,7 +75,7 @@ export function faultyLinks({ nodes, links }: ClusterStatus): readonly LinkStatu
 }
 
 /** Returns one text for each kind of active fault. Nodes that are down or paused have a role that says so. */
-export function activeFaults({ nodes, links, clientFaults = [] }: ClusterStatus): readonly string[] {
+export function activeFaults({ nodes, links, clientFaults = [], rules }: ClusterStatus): readonly string[] {
   const members = nodes.filter(({ state }) => state !== 'removed');
   const ofNodes = new Map<string, string>();
   for (const node of members) {
@@ -89,5 +89,6 @@ export function activeFaults({ nodes, links, clientFaults = [] }: ClusterStatus)
     return [`${name(faulty.map(({ faults }) => faults))} ${linksText(faulty, members.length)}`];
   });
   const ofClients = clientFaults.filter(({ left }) => left !== 0).map(fault => `client ${faultText(fault)}`);
-  return [...ofNodes.values(), ...ofLinks, ...ofClients];
+  const ofRules = rules?.off.map(name => `rule ${name} off`) ?? [];
+  return [...ofRules, ...ofNodes.values(), ...ofLinks, ...ofClients];
 }

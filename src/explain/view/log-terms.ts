@@ -79,8 +79,17 @@ export function distanceOf({ raft }: NodeStatus, { nodes, leader, commit }: Clus
   };
 }
 
+/** The word for a node that has committed an entry that contradicts the leader's log. Such a node is not late: it can never catch up. */
+export const DIVERGED = 'diverged';
+/** Stands for that word in a single cell, and for the wrong entries. */
+export const DIVERGED_MARK = '!';
+
+export const hasDiverged = (node: NodeStatus, status: ClusterStatus): boolean =>
+  distanceOf(node, status)?.isRepairable === false;
+
 /** Words a distance: `12 wrong, 4 behind`. Empty if the logs are equal. */
-export function distanceText({ wrong, behind, isExact }: Distance): string {
+export function distanceText({ wrong, behind, isExact, isRepairable }: Distance): string {
+  if (!isRepairable) return DIVERGED;
   const part = (entries: number, word: string): readonly string[] =>
     entries === 0 ? [] : [`${compact(entries)}${isExact ? '' : '+'} ${word}`];
   return [...part(wrong, 'wrong'), ...part(behind, 'behind')].join(', ');

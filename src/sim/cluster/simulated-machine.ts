@@ -48,7 +48,7 @@ export function withSimulatedMachine<Result>(
     status: async () => control.status(),
   };
   const run = async (): Promise<Result> => {
-    using rules = new RuleSwitch();
+    const rules = new RuleSwitch();
     runtime.rules.switchInThread = broken => rules.set(broken);
     try {
       await runtime.start();
@@ -56,7 +56,7 @@ export function withSimulatedMachine<Result>(
       return await work({ machine, handle });
     } finally {
       await interpreter.close();
-      await runtime.stop();
+      await runtime.stop().finally(() => rules.undo());
     }
   };
   return time.within(() => time.finish(run()));

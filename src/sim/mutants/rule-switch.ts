@@ -56,7 +56,8 @@ export class RuleSwitch {
     }
   }
 
-  [Symbol.dispose](): void {
+  /** Turns all rules on, and counts failed assertions as bugs again. */
+  undo(): void {
     this.#patches.undo();
   }
 }

@@ -17,6 +17,8 @@ import { hostRuntime } from '../../../src/cluster/library/runtime-host.ts';
 import { launchInThread } from '../../../src/cluster/node-worker/one-thread/launch-in-thread.ts';
 import type { RuntimeApi, RuntimeSpec } from '../../../src/cluster/runtime/runtime-protocol.ts';
 import type { LaunchNode } from '../../../src/cluster/supervisor/running-node.ts';
+import { breakableComputer } from '../../../src/sim/mutants/breakable-computer.ts';
+import { RuleSwitch } from '../../../src/sim/mutants/rule-switch.ts';
 import { sharedProgress } from '../../../src/store/kv/progress.ts';
 import { DEFAULT_SEED, LIMIT_MS, timeOfTest } from './clock.ts';
 
@@ -75,13 +77,17 @@ function hostHere(
 export async function withVirtualCluster<Result>(
   options: Omit<ClusterOptions, 'dataDirectory' | 'threads'>,
   use: (cluster: Cluster) => Promise<Result>,
-  launchNode = launchInThread(openGateway),
+  launchNode?: LaunchNode,
 ): Promise<Result> {
   const time = timeOfTest(SEED);
-  const spec = resolveOptions({ nodes: 3, seed: SEED, ...options, threads: 'one' });
+  const isBreakable = options.breakable === true;
+  const spec = { ...resolveOptions({ nodes: 3, seed: SEED, ...options, threads: 'one' }), isBreakable };
+  const rules = new RuleSwitch();
+  const computer = isBreakable ? breakableComputer(rules) : undefined;
+  const launch = launchNode ?? launchInThread(openGateway, undefined, true, undefined, computer);
   return time.within(async () => {
     const subscriptions = new Subscriptions();
-    const runtime = hostHere(spec, subscriptions, launchNode);
+    const runtime = hostHere(spec, subscriptions, launch);
     const cluster = new Cluster(runtime, subscriptions, null, options.encoding);
     const run = async (): Promise<Result> => {
       await runtime.rpc.call('start', []);
@@ -95,7 +101,7 @@ export async function withVirtualCluster<Result>(
       process.stdout.write(`repeat this failure ${setting}\n`);
       throw error;
     } finally {
-      await time.finish(cluster.stop(), LIMIT_MS);
+      await time.finish(cluster.stop(), LIMIT_MS).finally(() => rules.undo());
     }
   });
 }

@@ -64,7 +64,7 @@ test('a run goes on unchanged after its script was checked', async () => {
 
 test('a run without a rule has no script', async () => {
   const made = await shared({ rule: 'ack-before-sync' });
-  assert.match('refusal' in made ? made.refusal : '', 'cannot turn off a rule');
+  assert.match('refusal' in made ? made.refusal : '', 'would lack the rule');
 });
 
 test.run();

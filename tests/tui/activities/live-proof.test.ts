@@ -4,6 +4,7 @@
  *
  * @module
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,6 +20,7 @@ import { userCommand } from '../../../tui/activities/live/user-command.ts';
 import { type UserCommand, UserKeys } from '../../../tui/activities/live/user-keys.ts';
 import { HANG_MS } from '../../helpers/hang-limit.ts';
 import { mutantNode } from '../../helpers/mutant-node.ts';
+import { eventually } from '../../helpers/serve.ts';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.ts';
 
 const test = suite('live proof');
@@ -54,7 +56,7 @@ class Proof {
     this.ended = this.load.run();
   }
 
-  /** Also returns at a violation, because the load ends then. */
+  /** Also returns at a violation. */
   async until(holds: (report: LiveReport) => boolean): Promise<void> {
     while (!holds(this.report) && this.report.verdict !== 'not-linearizable') {
       await new Promise<void>(resolve => {
@@ -119,6 +121,24 @@ test('nodes that forget what they acknowledged are caught', async () => {
     }
     assert.match(proof.report.proof.join('\n'), /key ~live:test:\d+:\d/);
   });
+});
+
+test('with a rule off, each doubled INCR gets a proof with the calls of the user', async () => {
+  await using cluster = await startCluster({ nodes: 3, breakable: true, config: STABLE_ELECTIONS });
+  const proof = new Proof(cluster, (await cluster.status()).nodes);
+  try {
+    for (const line of ['rule execute-once off', 'duplicate * * 1']) await cluster.execute(line);
+    for (const key of ['first', 'second']) {
+      await proof.type(`via follower incr ${key}`);
+      await eventually(key, async () => (proof.report.proof[0] === `key ${key}` ? true : undefined));
+      assert.match(
+        proof.report.proof.join('\n'),
+        /client you .* called incr 1 .*\n.*client checker called get/,
+      );
+    }
+  } finally {
+    await proof.end();
+  }
 });
 
 test('a paused load writes nothing for two windows, and goes on afterwards', () =>

@@ -62,7 +62,8 @@ export class ConsoleRecord {
 
 /** Returns why a script would play another run than the lab, or null if it can play this one. */
 function whyNoScript({ rule, plan }: Experiment): string | null {
-  if (rule !== null) return 'A script cannot turn off a rule, so it would pass where this run fails.';
+  if (rule !== null)
+    return 'The script would lack the rule that the menu has turned off. Type `rule NAME off` in a new run instead.';
   return plan === null ? null : 'This run uses settings of the simulator that a script cannot contain.';
 }
 

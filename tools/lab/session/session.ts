@@ -11,6 +11,7 @@ import { createInterpreter, type Interpreter } from '../../../src/cluster/chaos/
 import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.ts';
 import type { ClusterControl } from '../../../src/cluster/control/cluster-control.ts';
 import type { CommandResult } from '../../../src/cluster/control/handle.ts';
+import { causeOfDamage } from '../../../src/contract/raft-rules.ts';
 import type { RaftStatus } from '../../../src/contract/status/status.ts';
 import { scriptPlan } from '../../../src/sim/cluster/script-plan.ts';
 import { DELIBERATE } from '../../../src/sim/cluster/simulated-script.ts';
@@ -18,6 +19,7 @@ import { trueUnixMs } from '../../../src/sim/event-queue.ts';
 import type { Machine } from '../../../src/sim/machine/machine.ts';
 import type { NextRound, VirtualTime } from '../../../src/sim/machine/virtual-time.ts';
 import { Patches } from '../../../src/sim/mutants/mutant.ts';
+import { RuleSwitch } from '../../../src/sim/mutants/rule-switch.ts';
 import { installPaperRaft } from '../../../src/sim/paper-raft.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { Inbound } from '../../../src/store/node/loop/inbound.ts';
@@ -123,17 +125,23 @@ export class LabSession {
         ? planOf(experiment, story?.setting ?? null)
         : { ...scriptPlan(file, file.script.seed ?? experiment.seed), safetyMs: Number.POSITIVE_INFINITY };
     const showsDamage = mutant !== null || story !== null;
-    const simulation = new Simulation(plan, {
-      judgesSteps: !showsDamage,
-      nextRound: options.nextRound,
-      execute: line => this.#interpreter.execute(line, 'gateway'),
-    });
+    const simulation = new Simulation(
+      scene?.losesUnsynced === true ? { ...plan, predictableDisks: true } : plan,
+      {
+        judgesSteps: !showsDamage,
+        nextRound: options.nextRound,
+        execute: line => this.#interpreter.execute(line, 'gateway'),
+      },
+    );
     const { machine } = simulation;
     const { time } = machine;
     const { queue } = time;
     this.simulation = simulation;
     this.machine = machine;
     this.time = time;
+    const rules = new RuleSwitch();
+    machine.runtime.rules.switchInThread = broken => rules.set(broken);
+    this.#patches.onUndo(() => rules.undo());
     if (showsDamage) watchLogDamage(machine);
     machine.listen({
       traced: ({ index }, event) => {
@@ -272,7 +280,12 @@ export class LabSession {
   get broken(): 'clients' | 'promise' | 'bug' | null {
     if (this.verdict.violation !== null) return 'clients';
     if (this.violation === null) return null;
-    return this.#experiment.rule === null ? 'bug' : 'promise';
+    return this.#keepsRules ? 'bug' : 'promise';
+  }
+
+  /** The menu turns a rule off, and so does the command `rule`. */
+  get #keepsRules(): boolean {
+    return this.#experiment.rule === null && causeOfDamage(this.machine.runtime.rules.broken) === null;
   }
 
   get verdict(): LiveVerdict {
@@ -286,9 +299,8 @@ export class LabSession {
 
   get facts(): Facts {
     const { machine, flights, calls } = this;
-    const isRuleOn = this.#experiment.rule === null;
     return factsOf({
-      isRuleOn,
+      isRuleOn: this.#keepsRules,
       machine,
       flights,
       calls,

@@ -42,7 +42,7 @@ const STOP_LIMIT_MS = 2_000;
 
 export class LiveCheck {
   readonly #worker: Worker;
-  /** Resolves with the exit code of the thread. After a violation, the thread ends by itself. */
+  /** Resolves with the exit code of the thread. */
   readonly #ended: Promise<number>;
   readonly #log: LoggedChanges;
   readonly #commits = new CommitTimes();

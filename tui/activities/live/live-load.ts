@@ -16,7 +16,7 @@ import { LoadClient, performCall } from '../../../src/harness/load/load-client.t
 import { ask, type WorkloadCall } from '../../../src/harness/workloads/workload.ts';
 import { clockNs } from './clock.ts';
 import { userCommand } from './user-command.ts';
-import { type UserCommand, UserKeys } from './user-keys.ts';
+import { READER, type UserCommand, UserKeys } from './user-keys.ts';
 
 export interface LiveLoadOptions {
   readonly nodes: readonly NodeAddress[];
@@ -108,7 +108,7 @@ export class LiveLoad {
     this.#round = this.#newRound();
   }
 
-  /** Resolves when the load was stopped or has found a violation. @returns false if it may have left keys among the user's keys */
+  /** Resolves when the load was stopped. @returns false if it may have left keys among the user's keys */
   async run(): Promise<boolean> {
     const length = Math.min(MAX_CLIENTS, Math.max(MIN_CLIENTS, Math.floor(this.#options.rate)));
     const clients = Array.from({ length }, (_, client) => this.#runClient(client, length));
@@ -118,8 +118,9 @@ export class LiveLoad {
       const round = this.#round;
       this.#round = this.#newRound();
       await this.#readBack(round);
-      await this.#check(round);
+      // If both checks find the same damage, the proof is about the user's key.
       await this.#checkUserKeys();
+      await this.#check(round);
     }
     await Promise.all(clients);
     for (const connection of this.#connections) connection.close();
@@ -225,9 +226,12 @@ export class LiveLoad {
         this.#options.isChangedByOthers({ database: 0, key, mark: '', own, sinceNs }),
     });
     if (this.#isStopped || (operations === 0 && violation === null)) return;
-    this.#report = { ...this.#report, checked: this.#report.checked + operations, ...accusation(violation) };
+    this.#report = {
+      ...this.#report,
+      checked: this.#report.checked + operations,
+      ...accusation(this.#report, violation, true),
+    };
     this.#options.report(this.#report);
-    if (violation !== null) this.stop();
   }
 
   /** Returns null if the key does not hold a text, if it has a TTL, or if the load was stopped. */
@@ -245,9 +249,8 @@ export class LiveLoad {
       if (ttl !== null && (Number(plain(ttl.reply)) !== -1 || (output ?? '').length > MAX_USER_VALUE_BYTES))
         return true;
       const call = { args: ['GET', key], node: null, isPlain: true, mayBeStale: false, callNs, returnNs };
-      const reader = String(this.#nextClient++);
       seen =
-        userCommand({ ...call, outcome: { ok: true, reply: wholeReply(output) } }, reader)?.operation ?? null;
+        userCommand({ ...call, outcome: { ok: true, reply: wholeReply(output) } }, READER)?.operation ?? null;
       return true;
     }, 0);
     return seen;
@@ -265,11 +268,10 @@ export class LiveLoad {
       unknown: before.unknown + (isForeign ? 0 : unknown),
       windows: before.windows + 1,
       undecided: before.undecided + (verdict === 'undecided' || isForeign ? 1 : 0),
-      ...accusation(isForeign ? null : violation),
+      ...accusation(before, isForeign ? null : violation, false),
     };
     this.#options.report(this.#report);
-    if (this.#report.verdict === 'not-linearizable') this.stop();
-    else await this.#forget(round.keys);
+    await this.#forget(round.keys);
   }
 
   /** Whether another client has changed the load's key, for example with FLUSHALL. Such a change is not a violation by the store. */
@@ -366,10 +368,14 @@ export class LiveLoad {
   }
 }
 
-function accusation(violation: Violation | null): Partial<LiveReport> {
+/** The report keeps its first proof, until a key of the user gives another one. */
+function accusation(before: LiveReport, violation: Violation | null, isOfUser: boolean): Partial<LiveReport> {
   if (violation === null) return {};
+  const { violations = 0, userProofs = 0 } = before;
+  const counts = { violations: violations + 1, userProofs: userProofs + Number(isOfUser) };
+  if (violations > 0 && !isOfUser) return counts;
   const proof = [`key ${violation.key}`, ...violation.explanation.split('\n')];
-  return { verdict: 'not-linearizable', proof };
+  return { ...counts, verdict: 'not-linearizable', proof };
 }
 
 interface RoundCall extends WorkloadCall {

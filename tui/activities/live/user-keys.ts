@@ -33,10 +33,14 @@ interface Followed {
   fromNs: number;
   /** Set until the first read, if the first command may have found a value with a TTL. */
   mayExpire: boolean;
+  /** The user's write whose value the first of the operations stands for. A proof shows that write. */
+  origin: Operation | null;
 }
 
 /** Maximum number of followed keys. Beyond it, the key with the oldest write is dropped. */
 const MAX_KEYS = 200;
+/** The name of the check's own reads in a proof. */
+export const READER = 'checker';
 const READ_AT_ONCE = 10;
 const LIMITS = { maxSteps: 300_000, maxMemo: 100_000 };
 
@@ -58,6 +62,7 @@ export class UserKeys {
       knownNs,
       fromNs,
       mayExpire: known?.mayExpire ?? (operation.op === 'get' || operation.op === 'incr'),
+      origin: known === undefined ? asFirstWrite(operation) : known.origin,
     });
     const [oldest] = this.#keys.keys();
     if (this.#keys.size > MAX_KEYS && oldest !== undefined) this.#keys.delete(oldest);
@@ -76,32 +81,58 @@ export class UserKeys {
         continue;
       }
       // The user may have sent further commands in the meantime.
-      const { operations, own, mayExpire } = this.#keys.get(key) ?? followed;
-      const { violations } = checkLinearizable([...operations, seen], LIMITS);
-      const [violation = null] = violations;
+      const { operations, own, mayExpire, origin } = this.#keys.get(key) ?? followed;
+      const violation = violationIn([...operations, seen]);
+      const hasExpired =
+        violation !== null &&
+        mayExpire &&
+        violationIn([...operations, expiryAfter(operations[0] ?? seen), seen]) === null;
       const sinceNs = Math.min(
         ...[...operations, seen].map(({ ok, callNs }) => (ok === true ? callNs : Infinity)),
       );
-      if (violation !== null && !mayExpire && !(await isChangedByOthers(key, own, sinceNs)))
-        return { operations: checked, violation };
+      const isWrong = violation !== null && !hasExpired && !(await isChangedByOthers(key, own, sinceNs));
       if (violation === null)
         checked += operations.filter(({ callNs }) => callNs > followed.knownNs).length + 1;
-      this.#keys.set(key, fromNowOn(seen, (this.#keys.get(key) ?? followed).operations));
+      this.#keys.set(key, fromNowOn(seen, this.#keys.get(key) ?? followed));
+      if (!isWrong) continue;
+      const ofUser = origin === null ? null : violationIn([origin, ...operations.slice(1), seen]);
+      return { operations: checked, violation: ofUser ?? violation };
     }
     return { operations: checked, violation: null };
   }
 }
 
+/** Returns an INCR whose reply also fits a missing key, so that a proof can begin with it. */
+const asFirstWrite = (operation: Operation): Operation | null =>
+  operation.op === 'incr' && Number(operation.output) === operation.value ? operation : null;
+
+const violationIn = (operations: readonly Operation[]): Violation | null =>
+  checkLinearizable(operations, { ...LIMITS, zeroNs: operations[0]?.callNs ?? 0 }).violations[0] ?? null;
+
+/** An expiry deletes the key at some time, and so explains no other change of its value. */
+const expiryAfter = ({ key, callNs }: Operation): Operation => ({
+  client: -1,
+  op: 'del',
+  key,
+  callNs,
+  ok: 'unknown',
+  returnNs: null,
+});
+
 const byAge = ([, one]: [string, Followed], [, other]: [string, Followed]): number =>
   one.knownNs - other.knownNs;
 
 /** Starts a new history with the value that was read. Writes with an unknown outcome are kept, because they may still take effect. */
-function fromNowOn(seen: Operation, operations: readonly Operation[]): Followed {
+function fromNowOn(seen: Operation, { operations, origin }: Followed): Followed {
   const value = typeof seen.output === 'string' ? seen.output : null;
   const { output: _, ...read } = seen;
   const held: Operation = value === null ? { ...read, op: 'del' } : { ...read, op: 'put', value };
   const open = operations.filter(({ ok, returnNs }) => ok === 'unknown' || (returnNs ?? 0) > seen.callNs);
+  const ofUser = origin === null ? operations : [origin, ...operations.slice(1)];
+  const write = ofUser.findLast(({ op }) => op !== 'get');
+  const isHeld = write?.op === 'put' && write.ok === true && write.value === value && !open.includes(write);
   return {
+    origin: isHeld && write.clientName !== READER ? write : null,
     operations: [held, ...open.flatMap(operation => lateOf(operation) ?? [])],
     own: [],
     knownNs: seen.returnNs ?? 0,

@@ -7,6 +7,7 @@
 import { withoutTry } from '../../../src/cluster/chaos/language/command-table.ts';
 import { logKindOf } from '../../../src/cluster/chaos/line-report.ts';
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.ts';
+import { brokenRulesText } from '../../../src/contract/raft-rules.ts';
 import { CallNotes, causesFirst } from '../../../src/explain/page/recorder/call-notes.ts';
 import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.ts';
 import type { Note, Verdict } from '../../../src/explain/page/recording/page-recording.ts';
@@ -103,11 +104,12 @@ function noteOf({ kind, node, text, answer }: EventLine): Note {
 }
 
 /** Returns the verdict of the live check, or of the script that ran. Returns null if there is none. */
-function verdictOf({ check, script }: State): Verdict | null {
+function verdictOf({ check, script, status }: State): Verdict | null {
   if (check !== null && check.checked > 0) {
     const ok = check.verdict === 'linearizable';
     const [proof = 'not linearizable'] = check.proof;
-    return { ok, text: `${grouped(check.checked)} operations: ${ok ? 'linearizable' : proof}` };
+    const rules = status?.rules === undefined ? '' : ` (${brokenRulesText(status.rules)})`;
+    return { ok, text: `${grouped(check.checked)} operations: ${ok ? 'linearizable' : proof}${rules}` };
   }
   if (script === null || script.state === 'running' || script.state === 'stopped') return null;
   const failed = script.steps.find(({ state }) => state === 'failed');

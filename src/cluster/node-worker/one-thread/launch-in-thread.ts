@@ -22,9 +22,9 @@ export function launchInThread(
   time: ClusterTime = MACHINE_TIME,
   isWhole = true,
   progress = sharedProgress(),
+  computer = THIS_COMPUTER,
 ): LaunchNode {
   const turns = new TurnQueue(time);
   const shared = isWhole ? turns : { ...time, soon: turns.soon, next: turns.next };
-  return (launch, hooks) =>
-    new InThreadNode(launch, hooks, openNodeGateway, shared, progress, { computer: THIS_COMPUTER });
+  return (launch, hooks) => new InThreadNode(launch, hooks, openNodeGateway, shared, progress, { computer });
 }
