@@ -13,20 +13,19 @@ const FEW: readonly RuleName[] = ['vote-once', 'commit-before-read', 'sync-befor
 
 for (const rule of isLong ? RULE_NAMES.filter(isSafetyRule) : FEW)
   test(`without ${rule}, the test fails, ends early, and names its first proof`, async () => {
-    const { ok, isUndecided, reasons, measurements } = await dynamicWithout(rule, {
-      seed: 1,
-      durationMs: DURATION_MS,
-    });
-    assert.equal([ok, isUndecided], [false, false]);
-    const [, seconds] = /^at ([\d.]+) s, node \d/.exec(reasons[0] ?? '') ?? [];
-    assert.ok(measurements.toMs < 1000 * Number(seconds) + 5_000, reasons.join('; '));
+    for (const seed of isLong ? [1, 2, 3] : [1]) {
+      const result = await dynamicWithout(rule, { seed, durationMs: DURATION_MS });
+      assert.equal([result.ok, result.isUndecided], [false, false], `seed ${seed}`);
+      assert.match(result.reasons[0] ?? '', /^at [\d.]+ s, node \d/);
+      assert.ok(result.measurements.toMs < 0.9 * DURATION_MS, `seed ${seed}`);
+    }
   });
 
 for (const nodes of isLong ? [3, 4, 5, 7] : [3])
   test(`${nodes} nodes with all rules pass every shape`, async () => {
     const { reasons, faults, userFaults } = await dynamicWithout(null, {
       seed: nodes,
-      durationMs: 14_000,
+      durationMs: 18_000,
       nodes,
     });
     assert.equal([reasons, userFaults], [[], []]);
