@@ -24,6 +24,7 @@ const ALLOWED: readonly (readonly [file: string, names: string, reason: string])
   ['src/cluster/chaos/export/recorded-replies.ts', 'memory object', 'replies about the server'],
   ['src/cluster/gateway/batching/segment.ts', 'script select', 'what Redis counts as data'],
   ['src/cluster/gateway/commands/key-specifications.ts', 'get set', 'the option GET of SET'],
+  ['src/explain/view/short-command.ts', 'append incr set', 'short forms for the cells of a log'],
   ['src/store/engine/etcd/supported-commands.ts', 'fcall function', 'what the etcd engine lacks'],
   ['src/store/kv/key-event-names.ts', 'expire set', 'names of events'],
   ['tools/lab/page/picture/commands.ts', '*', "short forms of the lab's own calls"],

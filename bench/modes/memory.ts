@@ -62,7 +62,11 @@ async function measureOwn(): Promise<readonly { shape: Shape; bytes: number; cou
     measured.push({ shape, machine, bytes: (after - before) / shape.count });
     before = after;
   }
-  return measured.map(({ shape, machine, bytes }) => ({ shape, bytes, countedBytes: machine.byteSize / shape.count }));
+  return measured.map(({ shape, machine, bytes }) => ({
+    shape,
+    bytes,
+    countedBytes: machine.byteSize / shape.count,
+  }));
 }
 
 const infoField = async (redis: ClientConnection, name: string): Promise<string> =>
