@@ -108,6 +108,8 @@ export class ScriptWorkload {
   /** Checks run one after the other, because each of them stops the clients. */
   #checks: Promise<unknown> = Promise.resolve();
   #watchTimer: NodeJS.Timeout | null = null;
+  /** The calls of earlier workloads, which do not count for the latency of this one. */
+  #earlierLatencies: Int32Array | null = null;
 
   constructor({ members, seed, access, connect }: ScriptWorkloadOptions) {
     this.#members = members;
@@ -139,6 +141,7 @@ export class ScriptWorkload {
   /** Waits until all clients have started, and then for the first reply of any kind or a timeout of two seconds. */
   async start(settings: Settings): Promise<void> {
     this.#access = this.#readAccess();
+    this.#earlierLatencies = this.#load.latencies.snapshot();
     const before = totalOf(this.#load.counts());
     const clients = this.#load.startedClients + settings.clients;
     this.#begin(settings);
@@ -231,7 +234,7 @@ export class ScriptWorkload {
 
   async latency(percent: number, window: (() => Promise<void>) | null): Promise<Percentile> {
     const { latencies } = this.#load;
-    const since = window === null ? null : latencies.snapshot();
+    const since = window === null ? this.#earlierLatencies : latencies.snapshot();
     await window?.();
     return this.#paused(async () => latencies.percentile(percent, since));
   }

@@ -14,6 +14,7 @@ import { eventually, LASTING_LEADER, PATIENT_REQUESTS, startServer, workspace } 
 import { ALL, addressOf, ThreeHosts } from './three-hosts.ts';
 
 const test = suite('a frozen node');
+const LONG_SCRIPT = 'local x = 0 for i = 1, 3000000 do x = x + #tostring(i) end return x';
 let port: number;
 let hosts: ThreeHosts;
 
@@ -163,6 +164,19 @@ for (const threads of ['many', 'one']) {
     await checkBystanders();
     waiting.command('EXISTS', ...STALE_KEYS);
     await waiting.expect(':0\r\n');
+  });
+
+  test(`a long script is no freeze for a client that has closed its sending side, with --threads ${threads}`, async () => {
+    const at = await freePorts(10);
+    using space = workspace(1, at, LASTING_LEADER);
+    await using _server = await startServer([space.config, '--memory', '--threads', threads]);
+    // A busy machine can really freeze the node, but not each time.
+    await eventually('the replies behind a script', async () => {
+      using client = await accepted(at);
+      client.socket.end(encode(['EVAL', LONG_SCRIPT, '0']) + encode(['SET', 'k', 'v']).repeat(3));
+      await until('four replies', () => client.received.split('\r\n').length > 4);
+      return client.received.endsWith('+OK\r\n'.repeat(3)) || undefined;
+    });
   });
 }
 

@@ -60,7 +60,9 @@ export function assembleNode(place: NodePlace, { turn, isKilled }: Actor): NodeP
     memberLimits: () => clusterLimit.toLog(),
     wake: () => loop.wake(),
   });
-  const driver = new NodeDriver(options, { environment, storage, machine });
+  // The time of a script is no freeze, so the gateway sees the thread run.
+  const onLongWork = (): void => clients.gateway?.lookForFreeze(true);
+  const driver = new NodeDriver(options, { environment, storage, machine, onLongWork });
   rig?.started(driver, loop);
   driver.allowLevel(spec.allowedLevel);
 

@@ -17,6 +17,11 @@ test('a link command changes the link from each node of the first list to each o
   assert.is(await delayedLinks('delay * 1,2 5ms'), '01 02 12 21');
 });
 
+test('no node of a list takes a snapshot if one of them is down', async () => {
+  const { outcome } = await simulateLines(['put a 1', 'kill 2', 'try snapshot 1,2', 'wait 1s', 'expect snapshot of 1 = 0']);
+  assert.is(outcome.verdict, 'PASS');
+});
+
 test('disk, clock and snapshot act on each node of their list', async () => {
   const { verdict, status } = (
     await simulateLines([

@@ -24,6 +24,13 @@ test('a slow network raises the latency above the stored one, and lowers the thr
   assert.is(await verdictOf(...lines, 'expect latency p50 <= $quick for 1s'), 'FAIL');
 });
 
+test('the latency of a workload does not count the calls of the workload before', async () => {
+  const lines = ['workload register clients 2 rate 100', 'wait 2s', 'workload stop', 'delay * * 50ms'];
+  const second = ['workload register clients 2 rate 10', 'wait 1s'];
+  assert.is(await verdictOf(...lines, ...second, 'expect latency p50 > 50ms'), 'PASS');
+  assert.is(await verdictOf(...lines, ...second, 'expect latency p50 < 10ms'), 'FAIL');
+});
+
 test('without a workload, or if the percentile is a failed call, there is no number to store', async () => {
   assert.is(await verdictOf('let speed = throughput'), 'UNDECIDED');
   assert.is(

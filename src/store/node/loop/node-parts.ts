@@ -47,6 +47,8 @@ export interface DriverParts {
   readonly storage: NodeStorage;
   /** State of the newest snapshot in the storage (`loadMachine`), or an empty state. */
   readonly machine: StateMachine;
+  /** Called every few milliseconds while a script blocks the thread. It must not use the machine. */
+  readonly onLongWork?: () => void;
 }
 
 export interface NodeParts extends DriverParts {

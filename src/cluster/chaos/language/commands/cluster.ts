@@ -136,7 +136,10 @@ export const CLUSTER_COMMANDS = {
     parse: reader => ({ kind: 'snapshot', nodes: readNodeSet(reader) }),
     print: ({ nodes }) => words('snapshot', printNodeSet(nodes)),
     run: async ({ nodes }, context) => {
-      const answers = await Promise.all(resolveSet(nodes, context).map(node => takeSnapshot(node, context)));
+      const chosen = resolveSet(nodes, context);
+      const down = chosen.find(node => context.control.status().nodes[node]?.state === 'down');
+      if (down !== undefined) throw new ControlError('node-down', `node ${down} is down`);
+      const answers = await Promise.all(chosen.map(node => takeSnapshot(node, context)));
       const [first] = answers;
       if (first === undefined) throw new ControlError('node-down', 'none of these nodes is up');
       return answers.length === 1
