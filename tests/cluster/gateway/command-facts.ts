@@ -70,7 +70,8 @@ export function scriptCost(words: readonly string[], level = RELEASED_LEVEL): st
     },
   };
   const store = { size: KEYS, peek: () => ({ value: { size: ELEMENTS } }) };
-  const context = { store, runner: { machine }, commandNamed, isPartial: false, valueLimit: 1e6, level };
+  const databases = { closeCold: () => {} };
+  const context = { store, databases, runner: { machine }, commandNamed, isPartial: false, valueLimit: 1e6, level };
   try {
     const call = { name: 'script', keys: [], args: [], isReadOnly: false, userMayWrite: true };
     const reply = new ScriptCalls(context as unknown as Context, false, call).run(
