@@ -9,7 +9,8 @@ import type { Recording } from '../../src/explain/page/recording/page-recording.
 import { FIGURE_8 } from '../explain/page/figure-8.ts';
 import { raftkv } from '../helpers/serve.ts';
 
-const OLD_PAGE = '<!doctype html><link rel="icon" href="data:,"><style>:root{--paper: #fff}</style>old';
+const OLD_PAGE =
+  '<!doctype html><link rel="icon" href="data:,"><style>:root{--paper: #f4f6f9; --card: #ffffff; --ink: #17202b;}</style>old';
 const test = suite('replay');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-replay-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));

@@ -43,7 +43,7 @@ test('real frames of the programs and of their threads name the line of the call
   const frames = readFileSync(project.at('frames.txt'), 'utf8')
     .split('\n')
     .filter(frame => frame.replaceAll('\\', '/').includes(`${HOME}/dist/`));
-  for (const bundle of ['program/', 'threads/node-', 'threads/runtime-', 'threads/test-store-'])
+  for (const bundle of ['program/', 'threads/breakable-node-', 'threads/runtime-', 'threads/test-store-'])
     assert.match(frames.join('\n'), `dist/${bundle}`);
   for (const frame of frames.map(sourceStack).filter(frame => !/[ (]node_modules\//.test(frame)))
     assert.match(sourceLineOf(frame), '.filter', frame);

@@ -112,7 +112,8 @@ for (const flags of [['--simulated'], []]) {
     // Each call has one event when it is sent, and one for its reply.
     const eventsMs = numbersIn(events, /^([\d.]+) s.*(?:put|get) order/gm, 1_000);
     const callsMs = numbersIn(verdict, /called .*? at ([\d.]+) s/g, 1_000);
-    assertWithinSteps(callsMs, eventsMs, 10);
+    // A real client may connect between the two, but far sooner than the next call.
+    assertWithinSteps(callsMs, eventsMs, flags.length === 0 ? 100 : 10);
     assert.match(verdict, 'a   b');
     assert.match(events, 'a   b');
   });

@@ -68,6 +68,11 @@ test('a stale read is told with the write that it misses', () => {
   );
 });
 
+test('a client that misses its own write is named once', () => {
+  const text = say(calls(OLD, { op: 'put', value: 'new' }, { op: 'get', output: 'old', client: 1 }));
+  assert.match(text, 'but the client began the first of these calls only after the second had ended');
+});
+
 test('what fits no order at all is not said to be about time', () => {
   const swap = (value: string) => ({ op: 'cas', value: ['old', value], output: true }) as const;
   assert.match(say(calls(OLD, swap('a'), swap('b'))), 'regardless of their times');
