@@ -101,7 +101,7 @@ export const PARTS = [
     folder: 'src/store/kv',
     imports: 'src/store/lua src/store/math src/store/thresholds src/store/vector-module',
   },
-  { folder: 'src/store/storage', imports: 'src/store/thresholds src/store/vector-module node:' },
+  { folder: 'src/store/storage', imports: 'src/store/thresholds node:' },
   { folder: 'src/store/node', imports: 'src/store/kv src/store/raft src/store/storage src/store/thresholds' },
   { folder: 'src/sim/spec', imports: '' },
 ];

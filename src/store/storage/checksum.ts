@@ -1,13 +1,12 @@
 /**
  * CRC-32 (IEEE 802.3) of bytes, continued from `seed`.
  *
- * Large blocks go to native code, which checks 5 GB/s and more. Each native call costs 100 to 150 ns, including the view that it needs. The heads and
+ * Large blocks go to native code. Each native call costs 100 to 150 ns, including the view that it needs. The heads and
  * small payloads of log records take less time than that in JavaScript.
  *
  * @module
  */
 import { crc32 } from 'node:zlib';
-import { vectorChecksum } from './vector-checksum.ts';
 
 /** Size above which a native call is faster, as measured. */
 const SHORT_BYTES_MAX = 192;
@@ -16,12 +15,12 @@ const SHORT_BYTES_MAX = 192;
 const [T0, T1, T2, T3] = makeTables();
 
 export function checksum(bytes: Uint8Array, seed = 0): number {
-  return vectorChecksum(bytes, seed);
+  return crc32(bytes, seed);
 }
 
 /** CRC-32 of the bytes from `start` (included) to `end` (not included). */
 export function checksumOfRange(bytes: Uint8Array, start: number, end: number, seed = 0): number {
-  if (end - start > SHORT_BYTES_MAX) return vectorChecksum(bytes.subarray(start, end), seed);
+  if (end - start > SHORT_BYTES_MAX) return crc32(bytes.subarray(start, end), seed);
   let sum = ~seed;
   let at = start;
   // There are no helper functions here: a new process runs this loop many times before the engine inlines them.

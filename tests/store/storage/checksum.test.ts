@@ -5,13 +5,10 @@
  */
 
 import { hash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { crc32 } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import wabt from 'wabt';
 import { checksum, checksumOfRange, reseeding } from '../../../src/store/storage/checksum.ts';
-import { MODULE } from '../../../src/store/storage/vector-checksum.ts';
 import { fc } from '../../helpers/properties.ts';
 
 const test = suite('checksum');
@@ -58,24 +55,13 @@ test('every length up to and beyond that of the native code has the checksum of 
 });
 
 test('long data have the checksum of zlib, at any place and with any seed', async () => {
-  const data = Buffer.from(hash('shake128', 'data', { outputLength: 3_000_100, outputEncoding: 'buffer' }));
+  const data = Buffer.from(hash('shake128', 'data', { outputLength: 200_100, outputEncoding: 'buffer' }));
   const isRight = (start: number, length: number, seed: number): void => {
     const expected = crc32(data.subarray(start, start + length), seed);
     assert.is(checksumOfRange(data, start, start + length, seed), expected, `${length} bytes`);
     assert.is(checksum(data.subarray(start, start + length), seed), expected, `${length} bytes`);
   };
-  // Around the shortest long data, and around the ends of the first pieces.
-  for (const length of [16_384, 29_376, 53_952, 65_536, 3_000_000])
-    for (let more = -17; more <= 17; more++) isRight(0, length + more, 0);
   await fc.assert(fc.property(fc.nat(99), fc.nat(200_000), fc.integer({ min: 0, max: 0xffffffff }), isRight));
-});
-
-test('the binary module is what its text says', async () => {
-  const source = 'src/store/storage/vector-checksum.wat';
-  const { buffer } = (await wabt())
-    .parseWat(source, readFileSync(source, 'utf8'), { simd: true })
-    .toBinary({});
-  assert.is(MODULE, Buffer.from(buffer).toString('base64'));
 });
 
 test.run();
