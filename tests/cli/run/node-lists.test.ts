@@ -18,7 +18,13 @@ test('a link command changes the link from each node of the first list to each o
 });
 
 test('no node of a list takes a snapshot if one of them is down', async () => {
-  const { outcome } = await simulateLines(['put a 1', 'kill 2', 'try snapshot 1,2', 'wait 1s', 'expect snapshot of 1 = 0']);
+  const { outcome } = await simulateLines([
+    'put a 1',
+    'kill 2',
+    'try snapshot 1,2',
+    'wait 1s',
+    'expect snapshot of 1 = 0',
+  ]);
   assert.is(outcome.verdict, 'PASS');
 });
 

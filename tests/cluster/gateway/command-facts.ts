@@ -71,7 +71,15 @@ export function scriptCost(words: readonly string[], level = RELEASED_LEVEL): st
   };
   const store = { size: KEYS, peek: () => ({ value: { size: ELEMENTS } }) };
   const databases = { closeCold: () => {} };
-  const context = { store, databases, runner: { machine }, commandNamed, isPartial: false, valueLimit: 1e6, level };
+  const context = {
+    store,
+    databases,
+    runner: { machine },
+    commandNamed,
+    isPartial: false,
+    valueLimit: 1e6,
+    level,
+  };
   try {
     const call = { name: 'script', keys: [], args: [], isReadOnly: false, userMayWrite: true };
     const reply = new ScriptCalls(context as unknown as Context, false, call).run(
